@@ -71,6 +71,7 @@ struct TryHost::Life {
   ~Life() {
     platform.stop();
     thread.join();
+    platform.kill();
   }
   Life(const Life&) = delete;
   Life& operator=(const Life&) = delete;

@@ -76,7 +76,13 @@ class LiveHost {
         conductor_.send({{"is", "migration"}, {"update", to_json(update)}});
       };
       HostAgent agent(platform, {name_, provisioning_, guests_, ids_, common_, on_migration});
-      platform.run(run_agent(platform, agent, std::move(ticket), end));
+      try {
+        platform.run(run_agent(platform, agent, std::move(ticket), end));
+      } catch (...) {
+        platform.kill();
+        throw;
+      }
+      platform.kill();
     }
     guests_.agent_died();
     conductor_.send({{"is", "stopped"}});

@@ -101,9 +101,11 @@ struct NativePlatform::State {
   }
   Executor lane(unsigned index) { return (lanes.empty() ? control : *lanes.at(index)).get_executor(); }
   // First every thread ends, then every coroutine is destroyed, then what coroutines refer to.
-  ~State() {
+  ~State() { kill(); }
+  void kill() {
     for (auto& lane : lanes) lane->stop();
     for (auto& thread : lane_threads) thread.join();
+    lane_threads.clear();
     file_workers.stop();
     compute.stop();
     // A coroutine that is destroyed posts to the contexts of those that it awaits: each round empties what the one
@@ -151,6 +153,8 @@ void NativePlatform::run(Task<void> main) {
 void NativePlatform::stop() {
   asio::post(state_->control, [state = state_.get()] { state->stop_main.emit(asio::cancellation_type::terminal); });
 }
+
+void NativePlatform::kill() { state_->kill(); }
 
 Executor NativePlatform::control() { return state_->control.get_executor(); }
 unsigned NativePlatform::lanes() const { return std::max(1U, static_cast<unsigned>(state_->lanes.size())); }

@@ -33,6 +33,9 @@ class NativePlatform : public Platform {
   void run(Task<void> main);
   // Cancels the `main` that runs, if any; it ends with operation_aborted unless it handles that. From any thread.
   void stop();
+  // Joins all threads and destroys the suspended coroutines; nothing can run afterwards. If `main` leaves coroutines
+  // behind, call this after run(), before destroying the objects that they use.
+  void kill();
 
   Executor control() override;
   unsigned lanes() const override;

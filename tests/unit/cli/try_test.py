@@ -111,6 +111,18 @@ class Try(unittest.TestCase):
         self.assertEqual([status[status.index(guest) + 1] for guest in host["guests"]], ["running", "running"])
         self.end(process, signal.SIGTERM)
 
+    def test_an_agent_is_killed_while_it_writes_its_registry(self) -> None:
+        for _ in range(3):
+            process, cluster = self.start("--hosts", "2", "--no-page")
+            registry, until = Path(cluster["folder"], "host-b/state/acp"), time.monotonic() + 60
+            while not registry.exists():
+                self.assertLess(time.monotonic(), until)
+                time.sleep(0.0002)
+            print("kill host-b", file=process.stdin, flush=True)
+            killed = process.stdout.readline()
+            self.end(process, signal.SIGTERM)
+            self.assertEqual(json.loads(killed), {"killed": "host-b"})
+
     def test_what_cannot_be_is_refused(self) -> None:
         for says, arguments in (
             ("--hosts", ("--hosts", "1")),
@@ -137,7 +149,8 @@ class Try(unittest.TestCase):
 
     def test_it_hears_orders_when_it_is_back_from_the_background(self) -> None:
         told = self.place / "told"
-        script = 'set -m; "$0" try --json --hosts 2 --no-page >"$1" & while ! [ -s "$1" ]; do sleep 0.01; done; fg'
+        # Nobody reads the terminal, so a long error report would block there.
+        script = 'set -m; "$0" try --json --hosts 2 --no-page >"$1" 2>&1 & while ! [ -s "$1" ]; do sleep 0.01; done; fg'
         shell, terminal = pty.fork()
         if shell == 0:
             os.execvpe("sh", ["sh", "-c", script, PROGRAM, str(told)], os.environ | {"TMPDIR": str(self.place)})
@@ -147,7 +160,7 @@ class Try(unittest.TestCase):
         while '"killed"' not in (told.read_text() if told.exists() else "") and time.monotonic() < until:
             time.sleep(0.05)
         os.write(terminal, b"\x03")
-        self.assertEqual(os.waitstatus_to_exitcode(os.waitpid(shell, 0)[1]), 0)
+        self.assertEqual(os.waitstatus_to_exitcode(os.waitpid(shell, 0)[1]), 0, told.read_text())
         self.assertEqual(json.loads(told.read_text().splitlines()[1]), {"killed": "host-b"})
 
     def test_it_ends_with_whoever_started_it(self) -> None:

@@ -2,6 +2,7 @@
 #include <latch>
 #include <thread>
 
+#include "engine/platform/mutex.hpp"
 #include "tests/unit/engine/platform/native/harness.hpp"
 
 namespace dwcp::platform::native {
@@ -35,6 +36,28 @@ TEST_F(NativeTeardown, SuspendedCoroutinesAreDestroyedWithWhatTheyHold) {
     platform.run(setup(platform, scope, std::move(held)));
     EXPECT_FALSE(watch.expired());
   }
+  EXPECT_TRUE(watch.expired());
+}
+
+TEST_F(NativeTeardown, KillDestroysCoroutinesWhileTheirObjectsStillExist) {
+  auto held = std::make_shared<int>(1);
+  const std::weak_ptr<int> watch = held;
+  NativePlatform platform({.root = folder_.path(), .lanes = 2});
+  Mutex mutex(platform, platform.control());
+  Scope scope(platform, platform.control());
+  const auto write_forever = [&](std::shared_ptr<int>) -> Task<void> {
+    const auto guard = co_await mutex.lock();
+    const auto file = co_await platform.storage().open("file", OpenMode::create);
+    for (;;) co_await file->sync();
+  };
+  const auto main = [&]() -> Task<void> {
+    scope.spawn(write_forever(held));
+    scope.spawn(write_forever(std::move(held)));  // waits for the mutex
+    co_await sleep_for(platform, std::chrono::milliseconds(5));
+  };
+  platform.run(main());
+  EXPECT_FALSE(watch.expired());
+  platform.kill();
   EXPECT_TRUE(watch.expired());
 }
 
