@@ -25,28 +25,35 @@ Sender::Sender(Platform& platform, Stream below, std::shared_ptr<Link> link)
       link_(std::move(link)),
       piece_size_(fitting_piece(link_->options().rate)),
       meter_(2 * link_->options().delay + below_.path_sample().rtt_smoothed, link_->options().rate),
-      timer_(platform.timer(below_.get_executor())) {}
+      timer_(platform.timer(below_.get_executor())),
+      write_owner_(platform.timer(below_.get_executor())) {
+  write_owner_.expires_at(TimePoint::max());
+}
 
 void Sender::write(const WriteBuffers& buffers, Handler handler) {
   const std::scoped_lock guard(lock_);
   if (closed_) return handler.complete(asio::error::bad_descriptor);
   if (ended_) return handler.complete(asio::error::shut_down);
   if (error_) return handler.complete(error_);
-  if (write_) return handler.complete(asio::error::already_started);
+  if (!write_.expired()) return handler.complete(asio::error::already_started);
   write_buffers_ = buffers;
-  write_ = std::move(handler);
-  on_cancel(write_, [self = shared_from_this()] {
+  const auto pending = std::make_shared<Handler>(std::move(handler));
+  write_ = pending;
+  on_cancel(*pending, [self = shared_from_this()] {
     const std::scoped_lock cancelling(self->lock_);
     self->complete_write(asio::error::operation_aborted);
   });
   advance();
+  if (*pending) write_owner_.async_wait([pending](const ErrorCode&) {});
 }
 
 // The writer's cancellation slot may be cleared only on the writer's executor.
 void Sender::complete_write(const ErrorCode& error, std::size_t count) {
-  if (!write_) return;
-  const Executor writer = write_.get_executor();
-  asio::post(writer, [handler = std::exchange(write_, {}), error, count]() mutable {
+  const std::shared_ptr<Handler> pending = std::exchange(write_, {}).lock();
+  if (!pending) return;
+  write_owner_.cancel();
+  const Executor writer = pending->get_executor();
+  asio::post(writer, [handler = std::exchange(*pending, {}), error, count]() mutable {
     handler.disconnect();
     handler(error, count);
   });
@@ -120,7 +127,7 @@ std::size_t Sender::take(TimePoint now) {
 }
 
 void Sender::try_write(TimePoint now) {
-  if (!write_) return;
+  if (write_.expired()) return;
   if (const std::size_t taken = take(now); taken > 0) complete_write({}, taken);
 }
 

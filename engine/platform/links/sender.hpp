@@ -66,7 +66,10 @@ class Sender : public std::enable_shared_from_this<Sender> {
 
   CongestionControl congestion_ = CongestionControl::platform_default;
 
-  Handler write_;
+  // A write that waits is owned by a wait on `write_owner_`, which never expires. A killed process drops its timers,
+  // and so destroys the writer's coroutine, which in turn holds this object.
+  Timer write_owner_;
+  std::weak_ptr<Handler> write_;
   WriteBuffers write_buffers_;
   ErrorCode error_;  // final: every later write ends with it
   bool ended_ = false, closed_ = false, delivering_ = false;

@@ -5,7 +5,9 @@
 #include <boost/asio/write.hpp>
 
 #include "engine/platform/crossing.hpp"
+#include "engine/platform/deadline.hpp"
 #include "engine/platform/links/platform.hpp"
+#include "engine/platform/links/sender.hpp"
 #include "engine/platform/native/native_platform.hpp"
 #include "engine/platform/scope.hpp"
 
@@ -38,6 +40,35 @@ TEST(LinkedHandover, AStreamDeliversWhatAnotherThreadWrites) {
     co_await asio::async_read(in, asio::buffer(received), asio::use_awaitable);
   }));
   EXPECT_TRUE(sent == received);
+}
+
+Task<void> write_while_holding(Stream stream, ByteSpan bytes, [[maybe_unused]] std::shared_ptr<int> held) {
+  co_await asio::async_write(stream, asio::buffer(bytes.data(), bytes.size()), asio::use_awaitable);
+}
+
+TEST(LinkedHandover, AKillDestroysAWriterThatWaitsForTheLink) {
+  Network network({.rate = BitRate(1), .delay = std::chrono::microseconds(50)});
+  const ByteVector bytes(2 * Sender::unsent_max.value);
+  auto held = std::make_shared<int>(1);
+  const std::weak_ptr<int> watch = held;
+  native::NativePlatform machine({.lanes = 2});
+  LinkedPlatform left(machine, network, "left"), right(machine, network, "right");
+  const auto listener = right.listen(parse_endpoint("127.0.0.1:0").value(), {});
+  const StreamOptions options;
+  Scope scope(machine, machine.control());
+  const auto fill_the_link = [&]() -> Task<void> {
+    const Stream out = co_await left.connect(listener->local(), options, machine.control());
+    scope.spawn(write_while_holding(out, bytes, std::move(held)));
+    for (bool is_full = false; !is_full;) {
+      is_full = out.path_sample().unsent == Sender::unsent_max;
+      co_await sleep_for(machine, std::chrono::milliseconds(1));  // at last, until the next write has begun
+    }
+  };
+
+  machine.run(fill_the_link());
+  EXPECT_FALSE(watch.expired());
+  machine.kill();
+  EXPECT_TRUE(watch.expired());
 }
 
 }  // namespace
