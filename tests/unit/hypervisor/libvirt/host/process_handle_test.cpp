@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 #include <spawn.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 
 #include <array>
@@ -23,6 +24,17 @@ TEST(ProcessHandle, KillsItsProcessAndNothingAfterIt) {
   ASSERT_EQ(::waitpid(child, &status, 0), child);
   EXPECT_EQ(WTERMSIG(status), SIGKILL);
   EXPECT_FALSE(handle.kill());
+}
+
+TEST(ProcessHandle, WithoutADescriptorDoesNotReportARunningProcessAsEnded) {
+  rlimit before{};
+  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &before), 0);
+  const rlimit none{0, before.rlim_max};
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &none), 0);
+  const ProcessHandle handle(::getpid());
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &before), 0);
+  EXPECT_LT(handle.duplicate(STDERR_FILENO), 0);
+  EXPECT_FALSE(handle.has_ended());
 }
 
 TEST(ProcessHandle, OfNoProcessSignalsNobody) {
