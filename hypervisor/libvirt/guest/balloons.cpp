@@ -11,6 +11,7 @@ namespace dwcp::libvirt {
 namespace {
 
 constexpr Duration balloon_poll = std::chrono::milliseconds(50), statistics_patience = std::chrono::seconds(2);
+constexpr Duration paused_poll = std::chrono::seconds(1);
 constexpr Duration inflate_patience = std::chrono::seconds(5), deflate_patience = std::chrono::minutes(1);
 
 struct BalloonRecord {
@@ -119,7 +120,9 @@ Task<Bytes> Balloons::wait_for_size(VmId vm, Bytes target, Duration patience) {
 // An earlier migration's deflate() would remove a new record, and the guest's unused memory is still growing.
 Task<void> Balloons::wait_until_deflated(VmId vm) {
   const auto is_owed = [vm, this](virConnectPtr connection) {
-    return std::filesystem::exists(folder_ / uuid_of(must_find(connection, vm).get()));
+    const Domain domain = must_find(connection, vm);
+    if (state_of(domain.get()) != migration::GuestState::running) throw Error(Errc::refused, "the guest is paused");
+    return std::filesystem::exists(folder_ / uuid_of(domain.get()));
   };
   for (const TimePoint end = platform_.now() + inflate_patience;;) {
     const bool owed = co_await calls_.run(is_owed);
@@ -150,6 +153,23 @@ Task<void> Balloons::inflate(VmId vm, Bytes size) {
   }
 }
 
+// False if the guest has left or stopped, or a later deflation has taken over.
+Task<bool> Balloons::wait_until_running(VmId vm, std::uint64_t deflation) {
+  const auto look = [vm, this](virConnectPtr connection) -> std::optional<migration::GuestState> {
+    const Domain domain = look_up(connection, vm);
+    if (!domain) return std::nullopt;  // its record may be that of an arrival
+    if (is_active(domain.get())) return state_of(domain.get());
+    forget(vm);
+    return std::nullopt;
+  };
+  while (deflations_[vm] == deflation) {
+    const auto state = co_await calls_.insist(platform_, look);
+    if (!state || *state == migration::GuestState::running) co_return state.has_value();
+    co_await platform::sleep_for(platform_, paused_poll);
+  }
+  co_return false;
+}
+
 Task<void> Balloons::deflate(VmId vm) {
   const auto begin = [vm, this](virConnectPtr connection) {
     if (std::filesystem::is_empty(folder_)) return Bytes(0);
@@ -160,11 +180,15 @@ Task<void> Balloons::deflate(VmId vm) {
     }
     const Bytes size = read_balloon_record(folder_ / uuid_of(domain.get())).size;
     if (size > Bytes(0)) set_balloon(domain.get(), size);
-    return state_of(domain.get()) == migration::GuestState::running ? size : Bytes(0);
+    return size;
   };
   const Bytes size = co_await calls_.insist(platform_, begin);
   if (size == Bytes(0)) co_return;
+  const std::uint64_t deflation = ++deflations_[vm];
+  const bool runs = co_await wait_until_running(vm, deflation);
+  if (!runs) co_return;
   const Bytes reached = co_await wait_for_size(vm, size, deflate_patience);
+  if (deflations_[vm] != deflation) co_return;
   const auto end = [vm, this](virConnectPtr) { forget(vm); };
   co_await calls_.run(end);
   platform_.record("libvirt.balloon_deflated", {{"vm", vm.text}, {"size", reached}});

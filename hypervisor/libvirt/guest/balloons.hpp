@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 
 #include "hypervisor/libvirt/daemon/calls.hpp"
 
@@ -22,11 +23,12 @@ class Balloons {
 
   // A failure is logged, and the migration goes on.
   Task<void> inflate(VmId vm, Bytes size);
-  // The record stays while the guest is paused, because the other host may own it.
+  // Waits while the guest is paused. The record stays until then, because the other host may own the guest.
   Task<void> deflate(VmId vm);
 
  private:
   Task<void> wait_until_deflated(VmId vm);
+  Task<bool> wait_until_running(VmId vm, std::uint64_t deflation);
   Task<Bytes> unused_memory(VmId vm);
   Task<Bytes> wait_for_size(VmId vm, Bytes target, Duration patience);
 
@@ -34,6 +36,7 @@ class Balloons {
   Calls& calls_;
   const std::filesystem::path folder_;
   const bool reclaims_;
+  std::map<VmId, std::uint64_t> deflations_;  // counts them; only a guest's latest may remove its record
 };
 
 // The balloon size that leaves a guest a reserve of its unused memory. `size` if there is little to gain.

@@ -25,9 +25,9 @@ def size_mib(host, guest):
     return int(re.search(r"actual (\d+)", host.virsh("dommemstat", guest.name))[1]) >> 10
 
 
-def expect_restored(guest, host):
+def expect_restored(guest, host, mib=SIZE_MIB):
     wait_until(lambda: guest.states() == {host.name: "running", guest.lab.other(host).name: None}, 90, "one guest")
-    wait_until(lambda: size_mib(host, guest) == SIZE_MIB, 60, "the guest to get its memory back")
+    wait_until(lambda: size_mib(host, guest) == mib, 60, "the guest to get its memory back")
     wait_until(lambda: not list(guest.lab.folder.glob("*/agent/disks/balloons/*")), 30, "the records to be removed")
 
 
@@ -126,4 +126,35 @@ def right_after_a_cancellation(short):
         return f"inflated in {sum(inflated)} of {rounds * len(guests)} migrations"
 
 
-CASES = [there_and_back, failures, destination_dies_as_owner, right_after_a_cancellation]
+def paused_at_the_rollback(short):
+    """A paused guest cannot take its memory back. Once it has, no record may override a size that is set later."""
+    rounds, later_mib = 2 if short else 20, SIZE_MIB - 40
+    with ballooned(4) as (guests, agents):
+        lab = guests[0].lab
+        source = agents[lab.a]
+
+        def roll_back_paused(guest):
+            migration = begin(guest, agents)
+            lab.a.virsh("suspend", guest.name)
+            source.command("cancel", guest.name).communicate(timeout=60)
+            migration.communicate(timeout=120)
+            expect(guest.states()[lab.a.name] == "paused", f"{guest.name} is not paused: {guest.states()}")
+
+        for _ in range(rounds):
+            with ThreadPoolExecutor(len(guests)) as pool:
+                list(pool.map(roll_back_paused, guests))
+            for guest in guests:
+                lab.a.virsh("resume", guest.name)
+            for guest in guests:
+                expect_restored(guest, lab.a)
+        for guest in guests:
+            lab.a.virsh("setmem", guest.name, f"{later_mib}M", "--live")
+            wait_until(lambda guest=guest: size_mib(lab.a, guest) == later_mib, 60, "the operator's size")
+        for guest in guests:
+            expect_completed(source.migrate(guest.name, lab.b))
+        for guest in guests:
+            expect_restored(guest, lab.b, later_mib)
+        return f"{rounds * len(guests)} rollbacks; the size that was set afterwards arrived"
+
+
+CASES = [there_and_back, failures, destination_dies_as_owner, right_after_a_cancellation, paused_at_the_rollback]
