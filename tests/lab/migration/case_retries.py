@@ -1,0 +1,61 @@
+"""The destination fails during a pass-through migration that dwcp chose. The same command then completes, encoded."""
+import json
+
+from bare import expect, expect_completed
+from hosts import Guest, Load, Veth, wait_until
+from staged import two_hosts, wait_known, wait_only_on
+
+GUESTS = 4
+LOAD = Load(fill=24, zero=0, text=0, dirty=1, working_set=2, check=3, beat_ms=20, tick_ms=20)
+
+
+def sends_memory(host, name):
+    return "Memory processed" in host.virsh("domjobinfo", name, check=False)
+
+
+def retried_after(restart, short):
+    rounds = 1 if short else 20
+    with two_hosts(Veth("200mbit")) as (here, there):
+        guests = [Guest(here.lab, name=f"vm{number}", memory=128, load=LOAD) for number in range(GUESTS)]
+        for guest in guests:
+            guest.start(here.host)
+            guest.wait_filled()
+        for _ in range(rounds):
+            wait_known(here, *(guest.name for guest in guests))
+            logged = len(here.log())
+            # Agent.begin() may add --carry or --encode, which forbid the retry.
+            clients = [here.command("migrate", guest.name, "--to", there.host.name, "--mode", "datacenter", "--json")
+                       for guest in guests]
+            wait_until(lambda source=here.host: all(sends_memory(source, guest.name) for guest in guests), 60,
+                       "all guests' memory to travel")
+            restart(there)
+            for client in clients:
+                expect_completed(json.loads(client.communicate(timeout=240)[0]))
+            retries = here.log()[logged:].count('"migration.begins_anew"')
+            expect(retries == GUESTS, f"{retries} retries for {GUESTS} guests")
+            for guest in guests:
+                wait_only_on(there, guest.name)
+                health = guest.check()
+                expect(health.whole, f"{guest.name} was damaged: {health}")
+            here, there = there, here
+        return f"{GUESTS * rounds} migrations completed, each after one retry"
+
+
+def agent_crashes(short):
+    def restart(agent):
+        agent.kill()
+        agent.start()
+
+    return retried_after(restart, short)
+
+
+def power_loss(short):
+    def restart(agent):
+        agent.host.kill()
+        agent.host.start()
+        agent.start()
+
+    return retried_after(restart, short)
+
+
+CASES = [agent_crashes, power_loss]
