@@ -13,8 +13,14 @@ def sends_memory(host, name):
     return "Memory processed" in host.virsh("domjobinfo", name, check=False)
 
 
+def retries_in(log):
+    """(guest, reason) of each."""
+    records = [json.loads(line) for line in log.splitlines() if '"migration.begins_anew"' in line]
+    return [(record["vm"], record["reason"]) for record in records]
+
+
 def retried_after(restart, short):
-    rounds = 1 if short else 20
+    rounds, abandoned = 1 if short else 20, 0
     with two_hosts(Veth("200mbit")) as (here, there):
         guests = [Guest(here.lab, name=f"vm{number}", memory=128, load=LOAD) for number in range(GUESTS)]
         for guest in guests:
@@ -29,16 +35,21 @@ def retried_after(restart, short):
             wait_until(lambda source=here.host: all(sends_memory(source, guest.name) for guest in guests), 60,
                        "all guests' memory to travel")
             restart(there)
-            for client in clients:
-                expect_completed(json.loads(client.communicate(timeout=240)[0]))
-            retries = here.log()[logged:].count('"migration.begins_anew"')
-            expect(retries == GUESTS, f"{retries} retries for {GUESTS} guests")
-            for guest in guests:
+            reports = [json.loads(client.communicate(timeout=240)[0]) for client in clients]
+            retries = retries_in(here.log()[logged:])
+            for guest, report in zip(guests, reports):
+                expect_completed(report)
+                # The guests compete for the link, so a pause may exceed its bound. That also starts a new attempt.
+                reasons = [reason for name, reason in retries if name == guest.name]
+                overruns = report.get("switchovers_abandoned", 0)
+                expect(len(reasons) == 1 + overruns and reasons[0].startswith("session lost"),
+                       f"{guest.name} abandoned {overruns} switchovers, and was retried for: {reasons}")
+                abandoned += overruns
                 wait_only_on(there, guest.name)
                 health = guest.check()
                 expect(health.whole, f"{guest.name} was damaged: {health}")
             here, there = there, here
-        return f"{GUESTS * rounds} migrations completed, each after one retry"
+        return f"{GUESTS * rounds} migrations completed after a lost session; {abandoned} switchovers abandoned"
 
 
 def agent_crashes(short):
