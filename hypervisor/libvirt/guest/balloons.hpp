@@ -23,7 +23,7 @@ class Balloons {
 
   // A failure is logged, and the migration goes on.
   Task<void> inflate(VmId vm, Bytes size);
-  // Waits while the guest is paused. The record stays until then, because the other host may own the guest.
+  // Waits for a paused guest to resume, and keeps its record meanwhile, because the other host may own the guest.
   Task<void> deflate(VmId vm);
 
  private:

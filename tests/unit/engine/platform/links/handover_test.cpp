@@ -61,7 +61,7 @@ TEST(LinkedHandover, AKillDestroysAWriterThatWaitsForTheLink) {
     scope.spawn(write_while_holding(out, bytes, std::move(held)));
     for (bool is_full = false; !is_full;) {
       is_full = out.path_sample().unsent == Sender::unsent_max;
-      co_await sleep_for(machine, std::chrono::milliseconds(1));  // at last, until the next write has begun
+      co_await sleep_for(machine, std::chrono::milliseconds(1));  // also once it is full, so that a write blocks
     }
   };
 
