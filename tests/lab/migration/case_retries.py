@@ -39,6 +39,7 @@ def retried_after(restart, short):
             retries = retries_in(here.log()[logged:])
             for guest, report in zip(guests, reports):
                 expect_completed(report)
+                expect(report["movement"] == "pre-copy", f"the retry of {guest.name} was not encoded: {report}")
                 # The guests compete for the link, so a pause may exceed its bound. That also starts a new attempt.
                 reasons = [reason for name, reason in retries if name == guest.name]
                 overruns = report.get("switchovers_abandoned", 0)
