@@ -32,18 +32,17 @@ def long_pre_copy(short):
 
 
 def overloaded(short):
-    """Nine runnable processes per CPU. Whatever else runs on the machine counts towards that."""
+    """Nine busy processes per CPU."""
     load = Load(fill=32, dirty=5, working_set=8, check=5, tick_ms=20, beat_ms=50)
     with Stage(load=load, memory=128) as stage:
-        count = round(9 * os.cpu_count() - os.getloadavg()[0])
+        count = 9 * os.cpu_count()
         spinners = [subprocess.Popen(["timeout", "1500", "sh", "-c", "while :; do :; done"]) for _ in range(count)]
-        reports, loads = [], []
+        reports = []
         try:
             for _ in range(20):
                 source = stage.here()
                 reports.append(
                     stage.agents[source].migrate("vm1", stage.lab.other(source), "--encode", "--escalate=10s"))
-                loads.append(os.getloadavg()[0])
         finally:
             for spinner in spinners:
                 spinner.terminate()
@@ -51,7 +50,7 @@ def overloaded(short):
         expect(stage.guest.check(300).whole, "the guest is damaged")
         pauses = [report["downtime_s"] for report in reports if report["outcome"] == "completed"]
         expect(len(pauses) >= 19, f"{len(pauses)} of 20: {[report['reason'] for report in reports]}")
-        return f"{len(pauses)} of 20 at load {statistics.median(loads):.0f}; downtime {spread(pauses)}"
+        return f"{len(pauses)} of 20 beside {count} busy processes; downtime {spread(pauses)}"
 
 
 long_pre_copy.limit_s = overloaded.limit_s = 1750
