@@ -1,6 +1,7 @@
 """The destination loses power during a hand-over, and starts again. Four guests migrate at once, with default options.
 
-A guest that cannot have run there stays intact. Any other is shut off at the destination, is defined only there, and can be started.
+A guest that cannot have run there stays intact. Any other is shut off at the destination,
+is defined only there, and can be started.
 """
 import itertools
 import json
@@ -14,7 +15,8 @@ GUESTS = 4
 LIMIT_S = 1750
 LINK = "delay=25ms,rate=200Mbit/s"  # a message takes longer than cutting the power
 POINTS = [("A", "migration.decided"), ("B", "migration.owner"), ("A", "migration.settled"), ("B", "migration.prepared")]
-OUTCOMES = {("A", "running"): {"rolled_back"}, ("B", "running"): {"completed"}, ("B", "shut off"): {"completed", "guest_ended"}}
+OUTCOMES = {("A", "running"): {"rolled_back"}, ("B", "running"): {"completed"},
+            ("B", "shut off"): {"completed", "guest_ended"}}
 
 
 def committed(log):
