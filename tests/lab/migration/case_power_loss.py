@@ -13,7 +13,7 @@ from staged import QUIET, states, two_hosts, wait_known
 
 GUESTS = 4
 LIMIT_S = 1750
-LINK = "delay=25ms,rate=200Mbit/s"  # a message takes longer than cutting the power
+LINK = "delay=25ms,rate=200Mbit/s"  # the delay lets some cuts fall between a commit and its arrival
 POINTS = [("A", "migration.decided"), ("B", "migration.owner"), ("A", "migration.settled"), ("B", "migration.prepared")]
 OUTCOMES = {("A", "running"): {"rolled_back"}, ("B", "running"): {"completed"},
             ("B", "shut off"): {"completed", "guest_ended"}}
