@@ -70,7 +70,7 @@ void Core::State::send(Message message) {
 bool Core::State::admits(const Message& message) {
   const MessageKind kind = message.kind;
   if (message.term > term) {
-    const bool hears_leader = config.check_quorum && leader != MemberId() && since_election < config.election_ticks;
+    const bool hears_leader = config.check_quorum && leader != MemberId() && since_election < election_timeout();
     if (asks_for_vote(kind) && !message.urgent && hears_leader) return false;
     if (kind == MessageKind::would_vote) return true;
     if (kind == MessageKind::would_vote_answer && !message.rejected) return true;  // of the term that was asked about
@@ -99,8 +99,8 @@ void Core::State::receive(Message message) {
     }
     if (leader != MemberId() && leader != message.from) return;  // the logs of two leaders must not mix
     if (role != Role::follower) follow(term, message.from);
+    if (leader != message.from) set_leader(message.from);
     since_election = 0;
-    leader = message.from;
   }
   Peer* const peer = find(message.from);
   switch (message.kind) {

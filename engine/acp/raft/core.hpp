@@ -7,6 +7,7 @@
 //   Output output = core.take();
 //   send(output.messages);                                          // loss, repetition and any order are taken
 //   if (output.write) store(*output.write, [&] { core.written(id); take again; });
+//   if (output.restore) { install(*output.restore); core.applied(its last index); }
 //   apply(output.apply); core.applied(last index);
 //
 // Nothing is said to others that depends on a write which is not durable yet: such messages come out of take() after
@@ -26,8 +27,8 @@ struct Config {
   // In ticks. A follower that hears no leader for `election_ticks` to twice that stands for election.
   unsigned election_ticks = 10;
   unsigned heartbeat_ticks = 1;
-  // The same where no leader is known: after an election that nobody won, for example. Longer than two round trips and
-  // a sync.
+  // The same where no leader is known: after an election that nobody won, for example. While consecutive terms commit
+  // nothing, this and a new leader's wait for its majority grow up to eightfold.
   unsigned retry_ticks = 5;
   // Asks whether an election could be won before it disturbs anyone.
   bool pre_vote = true;

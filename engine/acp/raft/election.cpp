@@ -4,15 +4,29 @@
 
 namespace dwcp::acp::raft {
 
+// An election's timeouts must exceed the voters' delays, which are not known in advance. From the third consecutive
+// term without a commit, each term doubles them. Pre-vote keeps an isolated member's term, and so its timeouts, low.
+unsigned Core::State::backoff() const {
+  constexpr std::uint64_t free_terms = 2, doublings_max = 3;
+  if (leader != MemberId() && !is_leader()) return 1;  // delay does not widen the gaps between heartbeats
+  const std::uint64_t failed_terms = term.value - std::min(term, log.term(commit).value_or(term)).value;
+  return 1u << (std::clamp(failed_terms, free_terms, free_terms + doublings_max) - free_terms);
+}
+
+void Core::State::set_leader(MemberId next_leader) {
+  leader = next_leader;
+  since_election = 0;
+  const unsigned ticks = leader == MemberId() ? config.retry_ticks : config.election_ticks;
+  patience = ticks + static_cast<unsigned>(random.below(ticks));
+}
+
 void Core::State::begin_term(Term next_term, MemberId next_leader) {
   if (term != next_term) {
     term = next_term;
     vote = {};
   }
-  leader = next_leader;
-  since_election = since_heartbeat = 0;
-  const unsigned ticks = leader == MemberId() ? config.retry_ticks : config.election_ticks;
-  patience = ticks + static_cast<unsigned>(random.below(ticks));
+  set_leader(next_leader);
+  since_heartbeat = 0;
   transfer = {};
   votes.clear();
   give_up_reads();
@@ -27,12 +41,11 @@ void Core::State::follow(Term next_term, MemberId next_leader) {
 
 void Core::State::tick() {
   if (forgot) return;
-  for (const std::uint64_t id : reads.tick(config.election_ticks)) read_answers.push_back({id, {}});
   if (is_leader()) return lead_tick();
+  retry_reads();
   ++since_election;
-  if (since_election < patience || !members.votes(config.self)) return;
-  since_election = 0;
-  stand(Cause::silence);
+  // If it may not stand yet, the timer runs on: it must not refuse its vote for the sake of a silent leader.
+  if (since_election >= patience * backoff()) stand(Cause::silence);
 }
 
 bool Core::State::may_stand() const {
@@ -58,7 +71,7 @@ void Core::State::ask_for_votes(Role as, Cause cause) {
     begin_term(wanted, {});
     vote = config.self;  // counts once it is durable
   } else {
-    leader = {};
+    set_leader({});
     votes.clear();
     votes[config.self] = true;
   }

@@ -68,6 +68,16 @@ void Core::State::on_snapshot(const Message& message) {
   send(std::move(answer));
 }
 
+// A slow answer is as valid as a fast one, so a request is repeated under its number before it is given up.
+void Core::State::retry_reads() {
+  const Reads::Overdue overdue = reads.tick(config.election_ticks);
+  for (const std::uint64_t id : overdue.failed) read_answers.push_back({id, {}});
+  if (overdue.repeat.empty()) return;
+  if (leader == MemberId()) return give_up_reads();
+  for (const std::uint64_t question : overdue.repeat)
+    send({.kind = MessageKind::read, .to = leader, .round = question});
+}
+
 void Core::State::give_up_reads() {
   for (const std::uint64_t id : reads.abandon(config.self)) read_answers.push_back({id, {}});
 }

@@ -62,7 +62,7 @@ void Core::State::leave_joint() {
 void Core::State::lead_tick() {
   ++since_heartbeat;
   ++since_election;
-  if (since_election >= config.election_ticks) {
+  if (since_election >= election_timeout()) {
     since_election = 0;
     const auto is_active = [&](MemberId member) -> std::optional<bool> { return find(member)->active; };
     if (config.check_quorum && count_votes(members, is_active) != Tally::won) return follow(term, {});

@@ -36,10 +36,14 @@ std::vector<std::uint64_t> Reads::answered(std::uint64_t question) {
   return ids;
 }
 
-std::vector<std::uint64_t> Reads::tick(unsigned age) {
+Reads::Overdue Reads::tick(unsigned interval) {
+  Overdue overdue;
   for (Question& question : questions_) ++question.age;
-  if (questions_.empty() || questions_.front().age < age) return {};
-  return answered(questions_.front().number);
+  while (!questions_.empty() && questions_.front().age >= attempts_max * interval)
+    overdue.failed.append_range(answered(questions_.front().number));
+  for (const Question& question : questions_)
+    if (question.age % interval == 0) overdue.repeat.push_back(question.number);
+  return overdue;
 }
 
 std::vector<std::uint64_t> Reads::abandon(MemberId self) {

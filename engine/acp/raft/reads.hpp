@@ -36,8 +36,13 @@ class Reads {
   // A follower's: the number under which the leader is asked for all that wait.
   std::uint64_t begin_question();
   std::vector<std::uint64_t> answered(std::uint64_t question);
-  // What the leader was asked `age` calls ago and did not answer.
-  std::vector<std::uint64_t> tick(unsigned age);
+  // An unanswered question is repeated every `interval` calls, and fails after `attempts_max` intervals.
+  static constexpr unsigned attempts_max = 8;
+  struct Overdue {
+    std::vector<std::uint64_t> repeat;  // question numbers
+    std::vector<std::uint64_t> failed;  // read ids
+  };
+  Overdue tick(unsigned interval);
 
   // The leader is another one: nothing that was asked holds. This member's own.
   std::vector<std::uint64_t> abandon(MemberId self);

@@ -27,6 +27,9 @@ struct Core::State {
   Index to_apply() const;
 
   // election.cpp
+  unsigned backoff() const;  // the factor on election timeouts
+  unsigned election_timeout() const { return config.election_ticks * backoff(); }
+  void set_leader(MemberId next_leader);  // restarts the election timer
   void follow(Term next_term, MemberId next_leader);
   void begin_term(Term next_term, MemberId next_leader);
   void tick();
@@ -65,6 +68,7 @@ struct Core::State {
   void on_append(Message message);
   void on_heartbeat(const Message& message);
   void on_snapshot(const Message& message);
+  void retry_reads();
   void give_up_reads();
 
   Peer* find(MemberId member);

@@ -232,6 +232,7 @@ void Service::Inside::carry_out(raft::Output output) {
     ready = {*output.restore, it->second};
     if (restored->index() > state.index()) replace_state(std::move(*restored));
     arrived.erase(arrived.begin(), std::next(it));
+    if (core) core->applied(output.restore->last.index);
   }
   if (!output.apply.empty()) apply(output.apply);
   for (const raft::ReadAnswer& answer : output.reads) read_answered(answer);

@@ -155,6 +155,122 @@ TEST(RaftCore, ALeaderThatHearsNobodyStepsDown) {
   EXPECT_EQ(core.leader(), MemberId());
 }
 
+// The ticks until it asks for pre-votes.
+unsigned ticks_to_stand(Core& core) {
+  settle(core);
+  for (unsigned ticks = 1; ticks < 1000; ++ticks) {
+    core.tick();
+    if (std::ranges::contains(settle(core), MessageKind::would_vote, &Message::kind)) return ticks;
+  }
+  return 1000;
+}
+
+Message vote_request(std::uint64_t term) {
+  Message request = from(other, MessageKind::vote, term);
+  request.index = Index(1);
+  request.log_term = Term(1);
+  return request;
+}
+
+TEST(RaftCore, AVoterGivesTheLeaderThatItElectedTheFullTimeout) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    Core core({.self = self}, found({self, other, third}), Random(seed));
+    core.receive(vote_request(2));
+    settle(core);
+    core.receive(from(other, MessageKind::heartbeat, 2));
+    const unsigned ticks = ticks_to_stand(core);
+    EXPECT_GE(ticks, Config().election_ticks) << "seed " << seed;
+    EXPECT_LT(ticks, 2 * Config().election_ticks) << "seed " << seed;
+  }
+}
+
+TEST(RaftCore, FailedElectionsLengthenTheTimeoutUntilACommit) {
+  Core core = core_of();
+  for (const auto& [term, factor] : {std::pair{2u, 1u}, {3u, 1u}, {4u, 2u}, {5u, 4u}, {6u, 8u}, {500u, 8u}}) {
+    core.receive(vote_request(term));
+    const unsigned ticks = ticks_to_stand(core);
+    EXPECT_GE(ticks, factor * Config().retry_ticks) << "term " << term;
+    EXPECT_LT(ticks, factor * 2 * Config().retry_ticks) << "term " << term;
+  }
+  Message append = from(other, MessageKind::append, 500);
+  append.index = Index(1);
+  append.log_term = Term(1);
+  append.entries.push_back({.term = Term(500), .index = Index(2), .kind = EntryKind::empty, .data = {}});
+  append.commit = Index(2);
+  core.receive(append);
+  EXPECT_LT(ticks_to_stand(core), 2 * Config().election_ticks);
+  EXPECT_LT(ticks_to_stand(core), 2 * Config().retry_ticks);
+}
+
+TEST(RaftCore, AnIsolatedMemberDoesNotBackOff) {
+  Core core = core_of();
+  for (int attempt = 0; attempt < 20; ++attempt) EXPECT_LT(ticks_to_stand(core), 2 * Config().retry_ticks);
+}
+
+TEST(RaftCore, AVoterThatMayNotStandStillVotesOnceItsLeaderIsSilent) {
+  Core core = core_of();
+  Message install = from(other, MessageKind::snapshot, 2);
+  install.snapshot = found({self, other, third}).snapshot;
+  install.snapshot->last = {Index(5), Term(2)};
+  core.receive(install);
+  settle(core);  // the caller has not installed it yet
+  Message request = from(third, MessageKind::would_vote, 3);
+  request.index = Index(5);
+  request.log_term = Term(2);
+  for (unsigned ticks = 1; ticks < 100; ++ticks) {
+    core.tick();
+    core.receive(request);
+    const Output output = core.take();
+    EXPECT_EQ(count(output, MessageKind::would_vote), 0u);
+    EXPECT_EQ(count(output, MessageKind::would_vote_answer), ticks >= Config().election_ticks ? 1u : 0u) << ticks;
+  }
+}
+
+// A follower that keeps hearing its leader. Returns the numbers of its read requests, and its answers.
+std::pair<std::vector<std::uint64_t>, std::vector<ReadAnswer>> follow_for(Core& core, unsigned ticks) {
+  std::vector<std::uint64_t> requests;
+  std::vector<ReadAnswer> answers;
+  for (unsigned i = 0; i < ticks; ++i) {
+    core.receive(from(other, MessageKind::heartbeat, 2));
+    core.tick();
+    const Output output = core.take();
+    if (output.write) core.written(output.write->id);
+    for (const Message& message : output.messages)
+      if (message.kind == MessageKind::read) requests.push_back(message.round);
+    answers.append_range(output.reads);
+  }
+  return {requests, answers};
+}
+
+TEST(RaftCore, AFollowerRepeatsAReadAndAcceptsALateAnswer) {
+  Core core = core_of();
+  follow_for(core, 1);
+  core.read(7);
+  const auto [requests, early] = follow_for(core, 25);
+  ASSERT_EQ(requests.size(), 3u);
+  EXPECT_TRUE(early.empty());
+  Message answer = from(other, MessageKind::read_answer, 2);
+  answer.round = requests.front();
+  answer.index = Index(1);
+  core.receive(answer);
+  core.receive(answer);  // to the repetition
+  const auto [later, answers] = follow_for(core, 100);
+  EXPECT_TRUE(later.empty());
+  ASSERT_EQ(answers.size(), 1u);
+  EXPECT_EQ(answers[0].id, 7u);
+  EXPECT_EQ(answers[0].index, Index(1));
+}
+
+TEST(RaftCore, AFollowerGivesUpAReadThatItsLeaderNeverAnswers) {
+  Core core = core_of();
+  follow_for(core, 1);
+  core.read(7);
+  const auto [requests, answers] = follow_for(core, 200);
+  EXPECT_EQ(requests.size(), 8u);
+  ASSERT_EQ(answers.size(), 1u);
+  EXPECT_FALSE(answers[0].index);
+}
+
 TEST(RaftCore, IsSilentWhenItsDiskForgot) {
   Core core = core_of();
   Message heartbeat = from(other, MessageKind::heartbeat, 2);
