@@ -56,6 +56,7 @@ bool Core::State::learn(Snapshot snapshot) {
   chain.restart(snapshot.height, snapshot.block);
   turns.erase(turns.begin(), turns.upper_bound(chain.height()));
   if (height <= chain.height()) enter(chain.height() + Height(1));
+  stalled = 0;
   candidate.reset();
   apply.clear();
   newest = unwritten_snapshot = restore = std::move(snapshot);

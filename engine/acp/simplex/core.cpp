@@ -79,6 +79,7 @@ void Core::State::receive(Message message) {
   if (!is_voter || message.from == config.self || message.to != config.self || message.log != config.log) return;
   Peer& peer = peers[message.from.value];
   peer.silent = false;
+  peer.heard_at = now;
   peer.height = message.height;
   peer.finalised = message.finalised;
   peer.asks |= message.asks;
@@ -169,15 +170,15 @@ bool Core::propose(Slice command) {
 
 bool Core::has_output() const {
   const State& s = *state_;
-  return !s.news.empty() || s.all_to_ask || s.writes_wait() || s.restore || !s.apply.empty() || !s.evidence.empty() ||
-         std::ranges::any_of(s.peers, [](const Peer& peer) { return peer.asks || peer.to_ask; });
+  return !s.news.empty() || s.all_to_ask || s.all_to_greet || s.writes_wait() || s.restore || !s.apply.empty() ||
+         !s.evidence.empty() || std::ranges::any_of(s.peers, [](const Peer& peer) { return peer.asks || peer.to_ask; });
 }
 
 Output Core::take() {
   State& s = *state_;
   Output output;
   s.give_to_disk(output);
-  const bool something = !s.news.empty() || s.all_to_ask;
+  const bool something = !s.news.empty() || s.all_to_ask || s.all_to_greet;
   for (Voter to(1); to.value <= s.config.voters; ++to) {
     if (to == s.config.self) continue;
     Peer& peer = s.peers[to.value];
@@ -188,7 +189,7 @@ Output Core::take() {
   }
   s.news = {};
   s.told_bytes = 0;
-  s.all_to_ask = false;
+  s.all_to_ask = s.all_to_greet = false;
   output.restore = std::exchange(s.restore, {});
   output.apply = std::exchange(s.apply, {});
   output.evidence = std::exchange(s.evidence, {});

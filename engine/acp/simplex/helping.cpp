@@ -8,8 +8,34 @@ namespace {
 
 constexpr unsigned pieces_max = 8;       // in a tick
 constexpr unsigned snapshot_pause = 20;  // ticks between two for the same voter
+constexpr unsigned backoff_divisor = 2;  // the pause between retransmissions is this fraction of the stall so far
+constexpr unsigned backoff_max = 64;     // in multiples of ask_ticks
+constexpr unsigned hellos_missed_max = 3;
 
 }  // namespace
+
+bool Core::State::hears_quorum() const {
+  const auto heard = [this](const Peer& peer) {
+    return peer.heard_at != 0 && now - peer.heard_at <= hellos_missed_max * config.hello_ticks;
+  };
+  return static_cast<std::size_t>(std::ranges::count_if(peers, heard)) + 1 >= quorum_of(config.voters);
+}
+
+// If a quorum is heard and still nothing is decided, messages are probably queued rather than lost. Retransmissions
+// and their replies would then lengthen the queues faster than timeouts grow, so they back off. A partition causes no
+// backoff, which would only delay recovery.
+void Core::State::retransmit(bool work) {
+  stalled = (work || lacking > 0) && hears_quorum() ? stalled + 1 : 0;
+  if (idle % config.hello_ticks == 0) all_to_greet = true;
+  if (now - asked_at < std::min(stalled / backoff_divisor, backoff_max * config.ask_ticks)) return;
+  const bool is_stuck = idle % (work ? config.ask_ticks : config.hello_ticks) == 0;
+  // Certificates may come in all the time, and take it from height to height without a block that it missed.
+  const bool is_behind = lacking > 0 && lacking % config.ask_ticks == 0;
+  if (!is_stuck && !is_behind) return;
+  all_to_ask = true;
+  asked_at = now;
+  if (is_stuck && news.commands.empty()) news.commands = pool.own(config.message_bytes.value);
+}
 
 Message Core::State::message_to(Voter to) {
   Peer& peer = peers[to.value];

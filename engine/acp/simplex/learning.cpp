@@ -103,7 +103,7 @@ bool Core::State::decide_what_is_final() {
 }
 
 void Core::State::decide(const Known& known) {
-  lacking = 0;
+  lacking = stalled = 0;
   const Block& block = known.block;
   const Turn& here = turns.at(block.height);
   const auto& own = here.own_vote(VoteKind::notarise);

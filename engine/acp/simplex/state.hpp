@@ -16,6 +16,7 @@ struct Peer {
   bool asks = false;         // for what it lacks
   bool to_ask = false;
   unsigned helped_at = 0, snapshot_at = 0;  // ticks
+  unsigned heard_at = 0;                    // the tick of its last message
   unsigned helped = 0;                      // ... times in that one
   Height helped_from;
   bool silent = false;  // since it was to propose, and did not
@@ -68,6 +69,8 @@ struct Core::State {
   bool learn(Snapshot snapshot);
 
   // helping.cpp: those who are behind
+  void retransmit(bool work);
+  bool hears_quorum() const;
   void help(Peer& peer, Message& message);
   void help_to_vote(const Peer& peer, Parcel& parcel) const;
   std::vector<Block> undecided_blocks() const;
@@ -88,6 +91,8 @@ struct Core::State {
   unsigned waited = 0;      // ... at this height, with something to decide
   unsigned idle = 0;        // ... without any progress
   unsigned lacking = 0;     // ... without a decision that others have
+  unsigned stalled = 0;     // ... without a decision that is due, although a quorum is heard
+  unsigned asked_at = 0;    // the tick of the last retransmission
 
   std::optional<Snapshot> candidate;               // this voter's own newest checkpoint, not certified yet
   std::vector<std::optional<Vote>> checkpoints{};  // the newest of each voter
@@ -96,7 +101,7 @@ struct Core::State {
   // For all, since the last take(): what may be said, and what waits for the disk.
   Parcel news, held;
   std::uint64_t told_bytes = 0;  // of commands in `news`
-  bool all_to_ask = false;
+  bool all_to_ask = false, all_to_greet = false;
   Parcel unwritten;
   std::optional<Snapshot> unwritten_snapshot;
   bool flush = false;  // to the disk, although nobody waits for it

@@ -168,12 +168,7 @@ void Core::State::tick() {
   const bool work = has_work();
   waited = work ? waited + 1 : 0;
   if (work && waited >= patience()) give_up_leader();
-  if (idle % (work ? config.ask_ticks : config.hello_ticks) == 0) {
-    all_to_ask = true;
-    if (news.commands.empty()) news.commands = pool.own(config.message_bytes.value);
-  }
-  // Certificates may come in all the time, and take it from height to height without a block that it missed.
-  if (lacking > 0 && lacking % config.ask_ticks == 0) all_to_ask = true;
+  retransmit(work);
   flush = !unwritten.empty();
   go_on();
 }

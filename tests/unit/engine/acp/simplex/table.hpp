@@ -51,6 +51,13 @@ class Table {
         if (message.to != Voter(away)) (*this)[message.to.value].receive(std::move(message));
     }
   }
+  // Returns what the voters have to send, for a test that delivers it.
+  std::vector<Message> outgoing() {
+    std::vector<Message> said;
+    for (std::uint64_t voter = 1; voter <= cores_.size(); ++voter)
+      while ((*this)[voter].has_output()) take(voter, said);
+    return said;
+  }
   void tick(std::uint64_t away = 0) {
     for (std::uint64_t voter = 1; voter <= cores_.size(); ++voter)
       if (voter != away) (*this)[voter].tick();
