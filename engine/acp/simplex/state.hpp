@@ -16,11 +16,11 @@ struct Peer {
   bool asks = false;         // for what it lacks
   bool to_ask = false;
   unsigned helped_at = 0, snapshot_at = 0;  // ticks
-  unsigned heard_at = 0;                    // the tick of its last message
   unsigned helped = 0;                      // ... times in that one
   Height helped_from;
-  bool silent = false;  // since it was to propose, and did not
-  unsigned missed = 0;  // of its last turns
+  unsigned heard_at = 0;  // the tick of its last message
+  bool silent = false;    // since it was to propose, and did not
+  unsigned missed = 0;    // of its last turns
 };
 
 struct Core::State {
