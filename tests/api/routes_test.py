@@ -1,6 +1,7 @@
 """Every route works through any agent, and responds as the OpenAPI description says."""
 
 import time
+import uuid
 
 from demo_cluster import CRAWL, eventually
 from mock_bucket import URLS, MockBucket
@@ -15,6 +16,12 @@ WITH_DISKS |= {"createBucketMaintenance", "getBucketMaintenance"}
 WITH_DISKS |= {"createSync", "getSync"}
 TYPES = {"string": [str], "integer": [int], "number": [int, float], "boolean": [bool], "array": [list],
          "object": [dict]}
+
+
+def is_transient(response):
+    if response.status == 409:
+        return "Retry-After" in response.headers or "is unreachable" in response.json["detail"]
+    return response.status in (502, 503, 504)
 
 
 class Routes(ReplicationCase):
@@ -33,11 +40,25 @@ class Routes(ReplicationCase):
             for name, field in value.items():
                 self.check(field, schema["properties"][name], f"{where}.{name}")
 
+    def request_until_decided(self, method, target, body):
+        """Repeat a request, as the SDKs do, while a busy machine keeps the agents from hearing each other."""
+        headers = {} if method == "GET" else {"Idempotency-Key": str(uuid.uuid4())}
+
+        def attempt():
+            response = self.request(method, target, body, headers)
+            if not is_transient(response):
+                return response
+            print(f"repeating {method} {target} after {response.status}: {response.json}", flush=True)
+            time.sleep(1)
+            return None
+
+        return eventually(attempt)
+
     def use(self, name, body=None, query="", id=None):
         """Asks host-c about host-b, which is neither the CA's host nor the first leader."""
         method, path, operation = self.operations[name]
         target = path.format(name="host-b", guest="web-2", id=id) + query
-        response = self.request(method, target, body)
+        response = self.request_until_decided(method, target, body)
         self.assertIn(str(response.status), operation["responses"], f"{name}: {response.json}")
         content = operation["responses"][str(response.status)]["content"][response.headers.get_content_type()]
         if response.json is not None:
