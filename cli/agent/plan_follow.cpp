@@ -97,11 +97,13 @@ ExitCode follow_plan(ApiClient& client, Answer<node::Plan> plan, bool json, bool
   const std::string id = plan.id;
   const reports::Style style = reports::style_of(STDOUT_FILENO);
   PlanNews news;
+  StagingWait staging;
+  const auto began = std::chrono::steady_clock::now();
   bool interrupted = false;
   while (!interrupted) {
     if (!json) std::cout << news.of(plan, style) << std::flush;
     if (plan.state != node::PlanState::running) break;
-    if (until_staged && is_fully_staged(plan)) return tell_staged(plan, json);
+    if (until_staged && staging.is_over(plan, std::chrono::steady_clock::now() - began)) return tell_staged(plan, json);
     std::optional<Answer<node::Plan>> now;
     if (client.sleep(look_interval)) now = look(client, id, plan);
     interrupted = !now;

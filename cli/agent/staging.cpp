@@ -76,14 +76,26 @@ ExitCode follow_staging(const std::string& socket, Migration migration, const Fo
   return is_ready ? ExitCode::passed : ExitCode::failed;
 }
 
-bool is_fully_staged(const node::Plan& plan) {
-  bool any = false;
+bool StagingWait::is_over(const node::Plan& plan, Duration elapsed) {
+  bool any = false, any_relapsed = false, any_pending = false;
   for (const node::PlannedMove& move : plan.moves) {
     if (move.wave > 1 || (move.state != node::MoveState::planned && move.state != node::MoveState::running)) continue;
-    if (!is_settled_state(move.staging)) return false;
     any = true;
+    if (is_settled_state(move.staging)) {
+      settled_once_.insert(move.uuid);
+    } else if (move.staging == "catching_up" && settled_once_.contains(move.uuid)) {
+      any_relapsed = true;
+    } else {
+      settled_once_.erase(move.uuid);
+      any_pending = true;
+    }
   }
-  return any;
+  if (!any || any_pending) {
+    deadline_.reset();
+    return false;
+  }
+  if (!deadline_) deadline_ = elapsed + grace;
+  return !any_relapsed || elapsed >= *deadline_;
 }
 
 ExitCode tell_staged(const Answer<node::Plan>& plan, bool json) {

@@ -168,11 +168,11 @@ class Plan(UnderWay[Move]):
         self._heard.hear(migration)
         return move["state"] in _OVER and migration["state"] != "ended"
 
-    def _staging(self) -> list[str]:
+    def _staging(self) -> dict[str, str]:
         if self.state == "planned":
             raise Error("the plan has not started; run() stages its guests")
-        return [move.get("staging") or "" for move in self.data["moves"]
-                if move.get("wave", 1) == 1 and move["state"] in ("planned", "running")]  # fmt: skip
+        return {move["uuid"]: move.get("staging") or "" for move in self.data["moves"]
+                if move.get("wave", 1) == 1 and move["state"] in ("planned", "running")}  # fmt: skip
 
     def _target(self) -> str:
         return "/v1/plans/" + urllib.parse.quote(self.id, safe="")

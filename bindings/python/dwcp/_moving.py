@@ -141,8 +141,8 @@ class Migration(UnderWay[Progress]):
         finally:
             line.close()
 
-    def _staging(self) -> list[str]:
-        return [self.progress.staging]
+    def _staging(self) -> dict[str, str]:
+        return {self.guest: self.progress.staging}
 
     def _target(self) -> str:
         return "/v1/migrations/" + urllib.parse.quote(self.id, safe="")

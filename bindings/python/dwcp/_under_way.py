@@ -15,6 +15,7 @@ from ._heard import Asked, Heard
 from ._line import Line
 from ._printable import printable
 from ._result import Result
+from ._staging_wait import StagingWait
 from ._world import BLOCKING, LOOP, World, run
 from .errors import Error, TimedOut, Unreachable
 
@@ -174,16 +175,16 @@ class UnderWay(abc.ABC, Generic[Step]):
 
     async def _wait_staged(self, world: World, timeout: Seconds | None) -> bool:
         deadline = None if timeout is None else _process.monotonic() + in_seconds(timeout)
-        line = Line(self._agents, world)
+        line, wait = Line(self._agents, world), StagingWait()
         try:
-            while not self.ended and not set(self._staging()) <= {"ready", "not_ready", "deferred"}:
+            while not self.ended and not wait.is_over(self._staging(), _process.monotonic()):
                 if deadline is not None and _process.monotonic() > deadline:
                     raise TimedOut(f"timed out: {self._left_alone()}")
                 await world.sleep(ASK_LEAST_S * 4)
                 await self._look(line)
         finally:
             line.close()
-        return not self.ended and set(self._staging()) == {"ready"}
+        return not self.ended and set(self._staging().values()) == {"ready"}
 
     def switchover(self, *, in_s: Seconds = 0, at: str | None = None) -> None:
         """With `stage=True`: requests the switchover: now, after a delay, or `at` a time of day in RFC 3339, which follows
@@ -202,8 +203,8 @@ class UnderWay(abc.ABC, Generic[Step]):
             line.close()
 
     @abc.abstractmethod
-    def _staging(self) -> list[str]:
-        """The staging state of each migration that has not ended; empty where there is none yet."""
+    def _staging(self) -> dict[str, str]:
+        """The staging state, by guest, of each migration that has not ended; empty where there is none yet."""
 
     @abc.abstractmethod
     def _target(self) -> str:

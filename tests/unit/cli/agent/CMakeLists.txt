@@ -8,7 +8,7 @@ dwcp_test(cli_agent RUNS_PROGRAM
 # Its parts alone, with a clock, a name service and a driver of their own (stand_ins.hpp).
 dwcp_test(cli_agent_parts ALONE
   SOURCES asking_test.cpp claim_test.cpp clock_test.cpp fence_program_test.cpp log_test.cpp peers_test.cpp service_test.cpp settings_test.cpp stand_ins.cpp
-    views_test.cpp waiting_test.cpp watchdog_device_test.cpp
+    staging_wait_test.cpp views_test.cpp waiting_test.cpp watchdog_device_test.cpp
   LIBS dwcp::cli_agent dwcp::build_info nlohmann_json::nlohmann_json)
 foreach(function IN ITEMS _ZNSt6chrono3_V212steady_clock3nowEv getaddrinfo ioctl open poll)
   target_link_options(test_cli_agent_parts PRIVATE LINKER:--wrap=${function})
