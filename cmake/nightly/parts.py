@@ -19,6 +19,8 @@ CHAOS_SHARDS = 5
 FUZZ_MINUTES = 5
 STRESS_SEEDS, STRESS_MIGRATIONS = 10, 100
 SANITIZED_STRESS_S = 600  # a time, because nothing bounds how much a sanitizer slows a migration
+# TSan's agents and the full load saturate two CPUs, and then miss the lab's deadlines. A crowd needs 24 guests.
+STRESS_LOAD = {"asan": (), "tsan": ("--guests", "12", "--rest", "3", "--without", "evacuate_crowd_staged")}
 STACKS = ("oldest", "debian13", "newest")
 INTEGRATION_MINUTES = {"sdk": 15, "jaeger": 5, "vault": 5, "post-quantum": 5, "kubernetes": 10, "ansible": 5,
                        "packages": 15, "hosts": 27, "storage": 27}
@@ -60,7 +62,7 @@ def sanitized_stress(tree: str, root: Path) -> Iterator[Shard]:
     log = f'log_path="{OUT}/sanitizer"'
     environment = {name: f"{value}:{log}" for name, value in SANITIZER_OPTIONS.items()} | {"TSAN_OPTIONS": log}
     command = (*STRESS, "--program", f"build/{tree}/cli/dwcp", "--seconds", str(SANITIZED_STRESS_S),
-               "--keep-logs", "--logs", OUT)
+               *STRESS_LOAD[tree], "--keep-logs", "--logs", OUT)
     yield Shard(f"stress-{tree}/1", (BUILD_STRESS, (*BUILD, f"--{tree}")), command, tallies.sanitized_stress,
                 "migrations", 20, environment)
 
