@@ -113,9 +113,11 @@ fill_page:
   mov $first_page, %bx
 
 tick:
+.ifndef keep_tlb
   mov %cr4, %eax                # toggling PSE flushes TCG's TLB, whose stale entries hide writes (see docs/lab.md)
   xor $0x10, %eax
   mov %eax, %cr4
+.endif
   call check_pages
   cmpb $0, has_disk
   je 1f
