@@ -61,6 +61,8 @@ std::optional<Bytes> replica_lacks(MigrationHost& node, const std::string& uuid,
 
 }  // namespace
 
+Forecaster::~Forecaster() = default;
+
 void Forecaster::look_at_paths() { knows_.look(node_.agent().paths()); }
 
 void Forecaster::look_at(const Job& job) {
@@ -78,10 +80,7 @@ void Forecaster::saw(const VmId& vm, const migration::GuestInfo& guest) {
 }
 
 void Forecaster::learn(const std::vector<ClusterMigration>& migrations) {
-  for (const ClusterMigration& migration : migrations) {
-    if (migration.report.empty() || knows_.past().knows(migration.uuid, migration.id)) continue;
-    if (auto shown = past_move_in(migration)) knows_.past().learn(std::move(*shown));
-  }
+  for (PastMove& move : reports_->read_new(migrations)) knows_.past().learn(std::move(move));
 }
 
 void Forecaster::learn(const Job& job) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -17,6 +18,7 @@ namespace dwcp::node {
 class Cluster;
 class MigrationHost;
 class Node;
+class PastReports;
 
 //   measure   what the guest writes is looked at for `write_look`, where that was not done of late; and meanwhile a
 //             sample of its memory, where that tells more than is known
@@ -32,6 +34,7 @@ class Forecaster {
 
   // The node outlives it.
   explicit Forecaster(Node& node);
+  ~Forecaster();
 
   // Of a guest of this host, by its name, to a host or ADDRESS:PORT. `beside`: other moves that share the path
   // meanwhile. Throws Error as Node::start() does for what cannot begin.
@@ -62,6 +65,7 @@ class Forecaster {
 
   MigrationHost& node_;
   Foresight knows_;
+  std::unique_ptr<PastReports> reports_;
   std::map<VmId, Seen> seen_;
   std::set<NodeId> tried_now_;  // the paths there
 };

@@ -83,6 +83,50 @@ TEST(PastMoves, tell_what_was_sent_again_from_what_the_guest_holds) {
   EXPECT_DOUBLE_EQ(shown.shrinks.again, 0.5);
 }
 
+ClusterMigration ended(const std::string& id, const std::string& ended_at = "1") {
+  ClusterMigration migration;
+  migration.id = id;
+  migration.uuid = "the same guest";
+  migration.ended_at = ended_at;
+  migration.report = R"({"classes":{"zstd":{"bytes_in":4194304,"bytes_out":1048576}}})";
+  return migration;
+}
+
+std::vector<std::string> new_ids(PastReports& reports, const std::vector<ClusterMigration>& migrations) {
+  std::vector<std::string> ids;
+  for (const PastMove& shown : reports.read_new(migrations)) ids.push_back(shown.id);
+  return ids;
+}
+
+TEST(PastReports, parses_each_report_once) {
+  PastReports reports;
+  EXPECT_THAT(new_ids(reports, {ended("a"), ended("b")}), testing::ElementsAre("a", "b"));
+  EXPECT_THAT(new_ids(reports, {ended("a"), ended("b"), ended("c")}), testing::ElementsAre("c"));
+  EXPECT_THAT(new_ids(reports, {ended("a", "2")}), testing::ElementsAre("a")) << "a reused ID";
+}
+
+TEST(PastReports, remembers_reports_that_show_nothing) {
+  PastReports reports;
+  ClusterMigration failed = ended("a");
+  failed.report = "{}";
+  EXPECT_THAT(new_ids(reports, {failed}), testing::IsEmpty());
+  EXPECT_THAT(new_ids(reports, {ended("a")}), testing::IsEmpty()) << "it was parsed again";
+}
+
+TEST(PastReports, waits_for_the_report_of_a_running_migration) {
+  PastReports reports;
+  ClusterMigration running = ended("a");
+  running.report.clear();
+  EXPECT_THAT(new_ids(reports, {running}), testing::IsEmpty());
+  EXPECT_THAT(new_ids(reports, {ended("a")}), testing::ElementsAre("a"));
+}
+
+TEST(PastReports, starts_over_beyond_its_capacity) {
+  PastReports reports(2);
+  EXPECT_THAT(new_ids(reports, {ended("a"), ended("b"), ended("a"), ended("c")}), testing::ElementsAre("a", "b", "c"));
+  EXPECT_THAT(new_ids(reports, {ended("c"), ended("a")}), testing::ElementsAre("a"));
+}
+
 migration::Report of(Bytes guest, Bytes wire, Duration took) {
   migration::Report report;
   report.bytes_guest = guest;
