@@ -6,7 +6,6 @@
 #include "engine/migration/path/peer_paths.hpp"
 #include "engine/node/assembly/edge_destination.hpp"
 #include "engine/node/forecasts/forecast.hpp"
-#include "engine/node/forecasts/past_reports.hpp"
 #include "engine/node/ha/lease_relay.hpp"
 #include "engine/node/recovery/service.hpp"
 #include "engine/node/registry/registry.hpp"
@@ -69,7 +68,7 @@ std::unique_ptr<Registry> make_registry(platform::Platform& platform, migration:
 
 }  // namespace
 
-Forecaster::Forecaster(Node& node) : node_(node), reports_(std::make_unique<PastReports>()) {}
+Forecaster::Forecaster(Node& node) : node_(node) {}
 
 Node::Node(platform::Platform& platform, migration::Hypervisor& hypervisor, NodeConfig config)
     : platform_(platform),

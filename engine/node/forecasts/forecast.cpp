@@ -4,7 +4,6 @@
 
 #include "engine/lookup/keys.hpp"
 #include "engine/node/forecasts/admission.hpp"
-#include "engine/node/forecasts/past_reports.hpp"
 #include "engine/node/host/local_host.hpp"
 #include "engine/node/recovery/service.hpp"
 #include "engine/node/registry/registry.hpp"
@@ -61,8 +60,6 @@ std::optional<Bytes> replica_lacks(MigrationHost& node, const std::string& uuid,
 
 }  // namespace
 
-Forecaster::~Forecaster() = default;
-
 void Forecaster::look_at_paths() { knows_.look(node_.agent().paths()); }
 
 void Forecaster::look_at(const Job& job) {
@@ -80,7 +77,7 @@ void Forecaster::saw(const VmId& vm, const migration::GuestInfo& guest) {
 }
 
 void Forecaster::learn(const std::vector<ClusterMigration>& migrations) {
-  for (PastMove& move : reports_->read_new(migrations)) knows_.past().learn(std::move(move));
+  for (PastMove& move : reports_.read_new(migrations)) knows_.past().learn(std::move(move));
 }
 
 void Forecaster::learn(const Job& job) {

@@ -3,13 +3,13 @@
 #pragma once
 
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "engine/node/forecasts/foresight.hpp"
+#include "engine/node/forecasts/past_reports.hpp"
 #include "engine/node/state/cluster_state.hpp"
 #include "engine/node/state/job.hpp"
 
@@ -18,7 +18,6 @@ namespace dwcp::node {
 class Cluster;
 class MigrationHost;
 class Node;
-class PastReports;
 
 //   measure   what the guest writes is looked at for `write_look`, where that was not done of late; and meanwhile a
 //             sample of its memory, where that tells more than is known
@@ -34,7 +33,6 @@ class Forecaster {
 
   // The node outlives it.
   explicit Forecaster(Node& node);
-  ~Forecaster();
 
   // Of a guest of this host, by its name, to a host or ADDRESS:PORT. `beside`: other moves that share the path
   // meanwhile. Throws Error as Node::start() does for what cannot begin.
@@ -65,7 +63,7 @@ class Forecaster {
 
   MigrationHost& node_;
   Foresight knows_;
-  std::unique_ptr<PastReports> reports_;
+  PastReports reports_;
   std::map<VmId, Seen> seen_;
   std::set<NodeId> tried_now_;  // the paths there
 };

@@ -17,13 +17,11 @@ std::optional<PastMove> past_move_in(const ClusterMigration& migration) {
 }
 
 std::vector<PastMove> PastReports::read_new(std::span<const ClusterMigration> migrations) {
+  if (parsed_.size() >= capacity_ + migrations.size()) parsed_.clear();
   std::vector<PastMove> moves;
   for (const ClusterMigration& migration : migrations) {
     if (migration.report.empty()) continue;
-    std::string key = migration.id + ' ' + migration.ended_at;
-    if (parsed_.contains(key)) continue;
-    if (parsed_.size() >= capacity_) parsed_.clear();
-    parsed_.insert(std::move(key));
+    if (!parsed_.insert(migration.id + ' ' + migration.ended_at).second) continue;
     if (auto shown = past_move_in(migration)) moves.push_back(std::move(*shown));
   }
   return moves;

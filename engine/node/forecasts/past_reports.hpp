@@ -1,6 +1,7 @@
 // What a finished migration's report tells of its guest's memory, also if another host wrote it.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <unordered_set>
@@ -18,7 +19,7 @@ std::optional<PastMove> past_move_in(const ClusterMigration& migration);
 // all would stall the control thread, which also drives running migrations.
 class PastReports {
  public:
-  // Remembers at most `capacity` migrations, and then starts over. The default covers the lists of 1,024 hosts.
+  // Starts over once it remembers `capacity` more migrations than a call lists, so a list of any length fits.
   explicit PastReports(std::size_t capacity = 65'536) : capacity_(capacity) {}
 
   // What the reports show that no earlier call has parsed.

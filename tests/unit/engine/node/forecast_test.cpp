@@ -72,6 +72,30 @@ TEST_F(NodeForecast, of_the_next_guest_follows_from_the_last_and_stands_in_its_r
   }
 }
 
+static_assert(std::is_copy_constructible_v<Forecaster>, "it is in a public header, and was released as copyable");
+
+TEST_F(NodeForecast, reads_the_report_of_a_listed_migration_once) {
+  start();
+  a_.call<void>([](Node& node) { return node.forecaster().try_path("host-b"); });
+  const auto shrinks_after = [this](const std::string& id, const std::string& report) {
+    ClusterMigration migration;
+    migration.id = id;
+    migration.guest = "web-7";
+    migration.uuid = "another guest of the kind";
+    migration.ended_at = "1";
+    migration.report = report;
+    a_.call<void>([listed = std::vector{migration}](Node& node) -> Task<void> {
+      node.forecaster().learn(listed);
+      co_return;
+    });
+    return ask(to_b()).shrinks;
+  };
+  const std::string quarter = R"({"classes":{"zstd":{"bytes_in":4194304,"bytes_out":1048576}}})";
+  const auto unknown = shrinks_after("a", "{}");
+  EXPECT_EQ(shrinks_after("a", quarter), unknown) << "it was parsed again";
+  EXPECT_THAT(shrinks_after("b", quarter), testing::Optional(testing::DoubleNear(0.25, 0.01)));
+}
+
 TEST_F(NodeForecast, refuses_what_a_migration_would_be_refused) {
   start();
   Order order = to_b("web-9");

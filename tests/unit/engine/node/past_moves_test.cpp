@@ -124,7 +124,15 @@ TEST(PastReports, waits_for_the_report_of_a_running_migration) {
 TEST(PastReports, starts_over_beyond_its_capacity) {
   PastReports reports(2);
   EXPECT_THAT(new_ids(reports, {ended("a"), ended("b"), ended("a"), ended("c")}), testing::ElementsAre("a", "b", "c"));
-  EXPECT_THAT(new_ids(reports, {ended("c"), ended("a")}), testing::ElementsAre("a"));
+  EXPECT_THAT(new_ids(reports, {ended("c"), ended("a")}), testing::IsEmpty());
+  EXPECT_THAT(new_ids(reports, {ended("a")}), testing::ElementsAre("a"));
+}
+
+TEST(PastReports, parses_a_list_longer_than_its_capacity_once) {
+  PastReports reports(2);
+  const std::vector listed{ended("a"), ended("b"), ended("c"), ended("d"), ended("e")};
+  EXPECT_THAT(new_ids(reports, listed), testing::SizeIs(5));
+  EXPECT_THAT(new_ids(reports, listed), testing::IsEmpty());
 }
 
 migration::Report of(Bytes guest, Bytes wire, Duration took) {
