@@ -53,6 +53,10 @@ ln -s /proc/self/fd "$dev/fd"
 for number in 0 1 2; do ln -s "fd/$number" "$dev/$(echo stdin stdout stderr | cut -d' ' -f$((number + 1)))"; done
 mount --rbind "$dev" /dev
 
+# Without a mount point, modules that a package adds while the host runs could not be hidden below.
+system_modules=/usr/lib/x86_64-linux-gnu/qemu
+if [[ -n $modules && -w ${system_modules%/*} ]]; then mkdir -p "$system_modules"; fi
+
 if [[ -n $overlay ]]; then
   mount -t overlay overlay -o "lowerdir=$overlay/usr:/usr" /usr
   # libvirt and QEMU load the drivers and modules that they find here, and stop at one of another version.
@@ -62,7 +66,6 @@ if [[ -n $overlay ]]; then
 fi
 
 # QEMU looks at the system's modules as well as at its own, and another version's stop it.
-system_modules=/usr/lib/x86_64-linux-gnu/qemu
 if [[ -n $modules && -d $system_modules ]]; then mount --bind "$modules" "$system_modules"; fi
 
 touch "$folder/booted"
