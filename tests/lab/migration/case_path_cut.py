@@ -114,4 +114,38 @@ def guest_runs_through_a_stall(short):
     return f"longest pause in the outage: {', '.join(gaps)}"
 
 
-CASES = [for_ten_seconds, for_good, of_a_carried_one, in_a_later_round, guest_runs_through_a_stall]
+def bitmap_syncs(host, name):
+    return int(re.findall(r"Iteration: +(\d+)", host.virsh("domjobinfo", name))[0])
+
+
+def syncs_in_an_outage(stage, *options):
+    source = stage.here()
+    agent = stage.agents[source]
+    command = agent.begin("vm1", stage.lab.other(source), "--max-downtime", "20ms", *options)
+    wait_for_later_round(source, "vm1")
+    stage.lab.link.cut()
+    time.sleep(TIMER_S)  # the buffers fill
+    before = bitmap_syncs(source, "vm1")
+    time.sleep(2 * TIMER_S)
+    syncs = bitmap_syncs(source, "vm1") - before
+    agent.ask("tune", "vm1", "--max-downtime", "10s", "--json")
+    stage.lab.link.restore()
+    report = json.loads(command.communicate(timeout=120)[0])
+    if report["outcome"] != "completed" or stage.settle() is source:
+        raise Failed(f"{options}: {report}\n{stage.logs()}")
+    stage.must_be_whole()
+    return syncs
+
+
+def without_throttling(short):
+    """A bitmap sync in an outage can lose an emulated guest's writes (docs/lab.md). The manual's advice avoids it."""
+    with Stage(link=Wan(LINK), load=BUSY, libvirt="11") as stage:
+        by_default = syncs_in_an_outage(stage, "--encode")
+        advised = [syncs_in_an_outage(stage, kind, "--throttle-max", "0") for kind in ("--encode", "--carry")]
+    result = f"bitmap syncs in an outage: {by_default} by default, {advised} with --throttle-max 0"
+    if by_default == 0 or any(advised):
+        raise Failed(result)
+    return result
+
+
+CASES = [for_ten_seconds, for_good, of_a_carried_one, in_a_later_round, guest_runs_through_a_stall, without_throttling]
