@@ -153,6 +153,8 @@ struct OutgoingStatus {
   bool switches_by_itself = false;
   // The guest has shut down, crashed or been destroyed on this host, so the migration cannot complete.
   bool guest_ended = false;
+  // A side effect of MoveOptions::throttle_max may have hidden writes of the guest, so this copy must never run.
+  bool may_miss_writes = false;
 };
 
 // One ordered byte stream between the two hypervisors of one migration. It is carried by the migration's session and,

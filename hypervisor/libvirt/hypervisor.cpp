@@ -220,6 +220,8 @@ Task<std::unique_ptr<migration::OutgoingGuest>> LibvirtHypervisor::start_outgoin
   if (agreed.marks) departure->carry_marks(mark_carrier());
   const DomainFacts facts = read_domain(described.mapped().description.xml).value();
   departure->set_memory(facts.memory);
+  if (options.throttle_max > 0 && !options.recover && timer_can_hide_writes(facts, offered.qemu_version))
+    departure->watch_timer_syncs();
   if (agreed.acknowledges) departure->expect_acknowledgement(!facts.vfio.empty());
   departure->start(scope_, pipes, daemon_, definitions);
   departures_[vm] = departure;

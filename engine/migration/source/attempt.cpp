@@ -11,6 +11,14 @@ void Attempt::heed_user() const {
   if (cancelled) throw Error(Errc::cancelled, "requested by the user");
 }
 
+void Attempt::check_writes() {
+  if (!may_miss_writes()) return;
+  missed_writes = true;
+  throw Error(Errc::hypervisor_failed,
+              "QEMU's auto-converge may have hidden writes of this emulated guest while its stream stalled; "
+              "--throttle-max 0 avoids that");
+}
+
 void Attempt::tell(std::string reason) {
   agent->platform.record("migration.policy", {{"vm", request.vm.text}, {"reason", reason}});
   note = std::move(reason);
@@ -52,7 +60,7 @@ Duration Attempt::fixed_cost() const {
 MoveOptions Attempt::options() const {
   return {.movement = movement,
           .copy_disks = request.copy_disks,
-          .throttle_max = began_staged ? 0 : request.policy.throttle_max,
+          .throttle_max = began_staged || avoids_throttling ? 0 : request.policy.throttle_max,
           .disks = request.disks,
           .agreed = agreed,
           .downtime = time_for_pages(),

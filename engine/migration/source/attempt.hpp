@@ -37,7 +37,11 @@ struct Attempt {
   Duration time_for_pages() const;
   MoveOptions options() const;
   // A guest that needs throttling must then start again, unstaged and through the agents.
-  bool cannot_throttle() const { return began_staged || report.direct; }
+  bool cannot_throttle() const { return began_staged || avoids_throttling || report.direct; }
+  // The copy is unusable, and the attempt can still be rolled back.
+  bool may_miss_writes() const { return !watched->pages_follow && guest->status().may_miss_writes; }
+  // Throws if so.
+  void check_writes();
 
   std::shared_ptr<Agent::State> agent;
   std::weak_ptr<void> owner;
@@ -65,6 +69,7 @@ struct Attempt {
   Progress told;              // the last one
   bool staged = false;        // the guest must not be paused or handed over
   bool began_staged = false;  // it is never throttled: QEMU would have to be told at the start
+  bool avoids_throttling = false, missed_writes = false;
   Hooks::Handle hooks;
   bool warnings_follow = false;  // from the destination
   bool all_sent = false, prepared = false, cancelled = false;

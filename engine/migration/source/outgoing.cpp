@@ -146,6 +146,7 @@ Task<void> Outgoing::move() {
   };
   co_await platform::in_scope(platform, std::move(body));
   if (!attempt_.prepared) throw Error(Errc::cancelled, "requested by the user");
+  attempt_.check_writes();
   stager_.check_guest();
   attempt_.staged = false;
 }
@@ -373,6 +374,7 @@ Retry Outgoing::retry() const {
   if (strategy_.begins_anew(failure_)) return Retry::encoded;
   if (strategy_.compression_failed(failure_)) return Retry::uncompressed;
   const bool resumed = !attempt_.cancelled && attempt_.report.outcome == Outcome::rolled_back;
+  if (resumed && attempt_.missed_writes) return Retry::unthrottled;
   if (resumed && data_.needs_pass_through() && attempt_.agent->hypervisor.carries()) return Retry::pass_through;
   if (resumed && attempt_.cannot_throttle() && failure_ == Errc::not_converging && policy().throttle_max > 0)
     return Retry::throttled;

@@ -6,7 +6,18 @@
 namespace dwcp::migration {
 
 // Whether and why a failed attempt is repeated.
-enum class Retry { none, encoded, uncompressed, overrun, relayed, throttled, edited, pass_through, post_copy_failed };
+enum class Retry {
+  none,
+  encoded,
+  uncompressed,
+  overrun,
+  relayed,
+  throttled,
+  unthrottled,
+  edited,
+  pass_through,
+  post_copy_failed
+};
 
 class Outgoing : public std::enable_shared_from_this<Outgoing> {
  public:
@@ -16,6 +27,7 @@ class Outgoing : public std::enable_shared_from_this<Outgoing> {
 
   // Before run(). An empty reason allows the direct path.
   void avoid_direct_path(std::string reason) { attempt_.report.direct_obstacle = std::move(reason); }
+  void avoid_throttling() { attempt_.avoids_throttling = true; }
   void warn(const std::string& warning) { attempt_.warn(warning); }
   void prefer_pre_copy() { switchover_.prefer_pre_copy(); }
   Task<Report> run();

@@ -33,6 +33,7 @@ Task<void> Switchover::keep_time(const Decision& decision) {
       (!prefers_pre_copy_ || now - std::max(in_first_round_, data_.began()) >= preferred_pre_copy_time);
   const bool switch_now = demanded || (post_copy_on_timeout() ? overdue : rounds_are_done && !decision.disks_first);
   if (attempt_.watched->held) co_return;  // it writes nothing, so pre-copy ends
+  if (attempt_.may_miss_writes()) co_return;
   if (!post_copy || !switch_now || attempt_.cancelled || !vote_.may_stop_guest() || std::exchange(switched_, true))
     co_return;
   attempt_.watched->pages_follow = true;
@@ -110,7 +111,7 @@ Task<void> Switchover::act(const Decision& decision) {
   if (limit == Bytes(0)) limit = held_limit_;
   const bool is_silent = attempt_.session->state() != amst::State::connected;
   held_limit_ = limit > Bytes(0) && (attempt_.staged || is_silent || !vote_.may_stop_guest()) ? limit : Bytes(0);
-  if (held_limit_ > Bytes(0)) limit = Bytes(0);
+  if (held_limit_ > Bytes(0) || attempt_.may_miss_writes()) limit = Bytes(0);
   if (data_.sender()) {
     data_.sender()->let_hot_pages_wait(decision.room_for_hot);
     const Bytes within = data_.sender()->dirty_within(attempt_.report.forced_stop ? Bytes(0) : limit);

@@ -34,6 +34,7 @@ Task<void> Monitor::steer() {
     share_.take_share(now);
     attempt_.guest->limit_rate(attempt_.session->rate());
     notice_standstill();
+    notice_missed_writes();
     strategy_.leave_slow_path(now);
     const Decision decision = switchover_.judge(now);
     if (attempt_.staged) co_await keep_staged(decision, now);
@@ -86,6 +87,15 @@ void Monitor::notice_standstill() {
   if (!standstill_) standstill_.emplace(now);
   if (standstill_->too_long(look, now))
     throw Error(Errc::timed_out, "the destination is connected, but has accepted no data for " + to_string(look.limit));
+}
+
+// Only a session survives an outage, so the next attempt must not begin before the path is back.
+void Monitor::notice_missed_writes() {
+  if (!attempt_.may_miss_writes()) return;
+  const amst::Stats session = attempt_.session->stats();
+  if (!acknowledged_when_missed_) acknowledged_when_missed_ = session.payload_acknowledged;
+  const bool delivers = session.window == Bytes(0) || session.payload_acknowledged > *acknowledged_when_missed_;
+  if (attempt_.stopped || (delivers && !silent_since_)) attempt_.check_writes();
 }
 
 void Monitor::tell_progress(const Decision& decision, const Measurement& now) {

@@ -24,6 +24,7 @@ class Monitor {
   Task<void> until_next_look(const Decision& last);
   Task<void> keep_staged(const Decision& decision, const Measurement& now);
   void notice_standstill();
+  void notice_missed_writes();
   Phase phase() const;
   void tell_progress(const Decision& decision, const Measurement& now);
   void record_progress(const Decision& decision, const Measurement& now);
@@ -37,6 +38,7 @@ class Monitor {
   std::optional<PathWatch> path_watch_;
   std::optional<Standstill> standstill_;
   std::optional<TimePoint> silent_since_;
+  std::optional<Bytes> acknowledged_when_missed_;
   bool fetching_ = false;  // post-copy: the destination runs the guest
 };
 

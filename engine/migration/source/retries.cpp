@@ -5,7 +5,7 @@
 namespace dwcp::migration {
 namespace {
 
-constexpr unsigned switchovers_max = 3, caution_step = 4;
+constexpr unsigned switchovers_max = 3, caution_step = 4, missed_writes_max = 3;
 constexpr unsigned edits_max = 5;  // of the guest's definition, which the destination has to check again
 constexpr Duration cleanup_timeout = std::chrono::seconds(15);  // longer than the pause between its retries
 constexpr Duration cleanup_poll = std::chrono::milliseconds(100);
@@ -46,14 +46,15 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
     agent->leave_line(vm);
   });
   Report former;
-  bool may_compress = true, prefers_pre_copy = false;
+  bool may_compress = true, prefers_pre_copy = false, avoids_throttling = false;
   std::string direct_failure;
   std::vector<std::string> warnings;  // for all further attempts
-  for (unsigned caution = 1, edits = 0;;) {
+  for (unsigned caution = 1, edits = 0, missed_writes = 0;;) {
     if (agent->deferred.contains(vm)) co_await wait_for_cleanup(*agent, vm);
     const auto outgoing = std::make_shared<Outgoing>(agent, request, may_compress, caution);
     outgoing->avoid_direct_path(direct_failure);
     if (prefers_pre_copy) outgoing->prefer_pre_copy();
+    if (avoids_throttling) outgoing->avoid_throttling();
     for (const std::string& warning : warnings) outgoing->warn(warning);
     agent->outgoing[vm] = [outgoing] { return outgoing->cancel(); };
     agent->tuners[vm] = [outgoing](const Tuning& tuning) { outgoing->tune(tuning); };
@@ -74,6 +75,7 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
     const bool late = timeout > Duration(0) && spent >= timeout;
     if (retry == Retry::none || late || report.switchovers_abandoned >= switchovers_max) co_return report;
     if (retry == Retry::edited && ++edits > edits_max) co_return report;
+    if (retry == Retry::unthrottled && ++missed_writes > missed_writes_max) co_return report;
     if (retry == Retry::post_copy_failed && prefers_pre_copy) co_return report;
     if (retry != Retry::encoded && retry != Retry::uncompressed) {
       const bool resumed = co_await is_running(*agent, vm);
@@ -81,8 +83,12 @@ Task<Report> move_out(std::shared_ptr<Agent::State> agent, Request request) {
     }
     if (retry == Retry::relayed) {
       direct_failure = "it failed (" + report.reason + ")";
-    } else if (retry == Retry::throttled && report.direct) {
-      direct_failure = "the guest needs throttling";
+    } else if (retry == Retry::throttled) {
+      if (report.direct) direct_failure = "the guest needs throttling";
+      avoids_throttling = false;
+    } else if (retry == Retry::unthrottled) {
+      avoids_throttling = true;
+      warnings.push_back("the migration was restarted: " + report.reason);
     } else if (retry == Retry::overrun) {
       caution *= caution_step;
       // With this policy the user prefers a long pause to a guest that stays.

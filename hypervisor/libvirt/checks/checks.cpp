@@ -19,6 +19,7 @@ namespace {
 constexpr unsigned long libvirt_least = 9'000'000;  // that the relayed calls were tried with
 constexpr unsigned long libvirt_with_zstd = 9'004'000;
 constexpr unsigned long libvirt_with_ack = 10'005'000, qemu_with_ack = 8'001'000;
+constexpr unsigned long qemu_with_sync_timer = 9'002'000;
 constexpr unsigned long qemu_least = 7'002'000;           // whose stream engine/qemu_stream reads
 constexpr unsigned long qemu_emulated_least = 9'000'000;  // without KVM: older ones lose the guest's writes on the way
 
@@ -112,6 +113,10 @@ void check_staging(const DomainFacts& facts, bool acknowledged) {
     throw Error(Errc::version_mismatch, "staging needs libvirt " + version_text(libvirt_with_ack) + " and QEMU " +
                                             version_text(qemu_with_ack) + " or newer on both hosts");
   if (!facts.vfio.empty()) throw Error(Errc::version_mismatch, "a guest with a VFIO device cannot be staged");
+}
+
+bool timer_can_hide_writes(const DomainFacts& facts, unsigned long qemu) {
+  return facts.virt_type == "qemu" && qemu >= qemu_with_sync_timer;
 }
 
 void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts& facts, unsigned long qemu) {

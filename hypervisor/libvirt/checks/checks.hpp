@@ -17,6 +17,9 @@ bool acknowledges_switchover(virConnectPtr connection);
 // Throws Error(version_mismatch) if the guest cannot be staged. `acknowledged`: by both hosts.
 void check_staging(const DomainFacts& facts, bool acknowledged);
 
+// Whether auto-converge's timer can make this guest's emulator lose writes. `qemu`: its version.
+bool timer_can_hide_writes(const DomainFacts& facts, unsigned long qemu);
+
 // At the source. Throws Error(hypervisor_failed) naming what keeps the guest here. `qemu`: its version.
 void check_departure(virConnectPtr connection, const VmId& vm, const DomainFacts& facts, unsigned long qemu);
 

@@ -15,6 +15,7 @@
 #include "hypervisor/libvirt/migration/downtime_limit.hpp"
 #include "hypervisor/libvirt/migration/rounds.hpp"
 #include "hypervisor/libvirt/migration/stop.hpp"
+#include "hypervisor/libvirt/migration/timer_syncs.hpp"
 #include "hypervisor/libvirt/relay/direct_sockets.hpp"
 #include "hypervisor/libvirt/relay/multifd_channels.hpp"
 #include "hypervisor/libvirt/relay/relay.hpp"
@@ -45,6 +46,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
     gate_ = std::make_shared<SwitchoverGate>(!of_device);
     awaits_device_ = of_device;
   }
+  void watch_timer_syncs() { timer_syncs_.emplace(options_.movement == migration::Movement::carried); }
   void set_memory(Bytes memory) { memory_ = memory; }
   Bytes memory() const { return memory_; }
   // Before start().
@@ -171,6 +173,7 @@ class Departure : public std::enable_shared_from_this<Departure> {
   Rounds rounds_;
   unsigned syncs_ = 0;  // of the dirty bitmap
   TimePoint synced_{};  // when the look began that saw the last one
+  std::optional<TimerSyncs> timer_syncs_;
   std::shared_ptr<SwitchoverGate> gate_;
   const std::shared_ptr<RoundPacer> pacer_ = std::make_shared<RoundPacer>(platform_);
   bool awaits_device_ = false, polls_slowly_ = false, round_ends_soon_ = false;

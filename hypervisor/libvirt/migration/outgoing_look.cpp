@@ -33,6 +33,7 @@ migration::OutgoingStatus Departure::status() const {
   status.switches_by_itself = !gate_ || awaits_device_ || gate_->lacks_acknowledgement();
   status.guest_stopped = stop_.when().has_value();
   if (stop_.when()) status.stopped_at = *stop_.when();
+  status.may_miss_writes = timer_syncs_ && timer_syncs_->may_hide_writes(stop_.when());
   return status;
 }
 
@@ -100,6 +101,8 @@ Task<bool> Departure::look() {
     status_.throttle_percent = sight.status.throttle_percent;
     if (options_.compress) status_.spared = std::max(status_.spared, sight.status.spared);
     rounds_.see(sight.status.rounds, sight.sent, sight.status.remaining, platform_.now());
+    if (timer_syncs_ && sight.running && !stop_.when())
+      timer_syncs_->see({begun, looked_, sight.status.rounds, sight.sent + sight.status.remaining});
   }
   if (sight.stopped || (awaits_device_ && gate_->is_acknowledged())) pacer_->release();
   if (sight.running) stop_.seen_running(begun);

@@ -77,9 +77,9 @@ def writes_in(image: Path) -> int | None:
     return sum(words.pop() for words in sectors) if all(len(words) == 1 for words in sectors) else None
 
 
-def install_firmware(lab: Lab) -> None:
+def install_firmware(lab: Lab, *options: str) -> None:
     assembled = lab.folder / "firmware.o"
-    subprocess.run(["as", "--32", Path(__file__).with_name("firmware.S"), "-o", assembled], check=True)
+    subprocess.run(["as", "--32", *options, Path(__file__).with_name("firmware.S"), "-o", assembled], check=True)
     for host in lab.hosts.values():
         subprocess.run(["ld", "-m", "elf_i386", "-Ttext=0", "-e", "0", "--oformat=binary", assembled,
                         "-o", host.path(ROM)], check=True)

@@ -46,7 +46,7 @@ Task<std::unique_ptr<OutgoingGuest>> PuppetHost::start_outgoing(VmId, MoveOption
   const auto guest = std::make_shared<Leaving>(ends_.at(side_));
   guest->is = at_first;
   guest->is.compresses = can_compress && options.compress;
-  out.push_back({guest, options.movement, &pipes, options.compress});
+  out.push_back({guest, options.movement, &pipes, options.compress, options.throttle_max});
   co_return std::make_unique<Going>(guest);
 }
 

@@ -27,6 +27,7 @@ class PuppetHost final : public Hypervisor {
     Movement movement;
     Pipes* pipes;
     bool compress;
+    unsigned throttle_max;
   };
   std::vector<Out> out;
   OutgoingStatus at_first{.rounds = 1, .remaining = MiB(1)};

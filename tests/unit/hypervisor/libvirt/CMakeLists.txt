@@ -7,7 +7,7 @@ if(TARGET dwcp_libvirt)
             relay/sparse_pipe_test.cpp relay/round_pacer_test.cpp relay/stream_order_test.cpp relay/switchover_gate_test.cpp guest/guest_clock_test.cpp guest/guest_looks_test.cpp relay/write_behind_test.cpp relay/write_behind_pipe_test.cpp
             daemon/inventory_test.cpp guest/held_guests_test.cpp migration/definition_watch_test.cpp relay/source_calls_test.cpp
             relay/source_relay_test.cpp relay/stalled_stream_test.cpp host/tripwire_test.cpp host/stream_guard_test.cpp xml/blockers_test.cpp
-            xml/host_needs_test.cpp host/as_owner_test.cpp host/process_handle_test.cpp relay/nbd_handshake_test.cpp
+            xml/host_needs_test.cpp host/as_owner_test.cpp host/process_handle_test.cpp relay/nbd_handshake_test.cpp migration/timer_syncs_test.cpp
     LIBS dwcp::libvirt dwcp::native dwcp_libvirt_check nlohmann_json::nlohmann_json)
   dwcp_test(libvirt_lookups SOURCES lookups/guest_memory_test.cpp lookups/image_chain_test.cpp lookups/network_disks_test.cpp
     LIBS dwcp::libvirt dwcp::native nlohmann_json::nlohmann_json)
