@@ -16,10 +16,9 @@ STALL_S = 17  # three periods of auto-converge's timer
 SETTINGS = "session: {connect_timeout: 60s}\n"  # for the migrations that a stall meets before they have begun
 
 
-def start_guests(agent):
+def start_guests(agent, batch):
     lab, heartbeats = agent.lab, {}
-    install_firmware(lab, "--defsym", "keep_tlb=1")
-    for name in (f"tiny{number}" for number in range(GUESTS)):
+    for name in (f"tiny{batch}-{number}" for number in range(GUESTS)):
         agent.host.path("/run/tiny.xml").write_text(firmware_xml(lab, name, has_disk=False))
         agent.host.virsh(f"define /run/tiny.xml; start {name}")
         heartbeats[name] = FirmwareHeartbeat({host.name: host.path(f"{SERIAL}/{name}.log")
@@ -35,12 +34,11 @@ def check_memory(heartbeats):
     expect(not damage, f"{damage}")
 
 
-def wait_for_later_rounds(host, names):
-    """Until half of the guests are past their first round, or gone."""
-    def is_past(name):
-        job = host.virsh("domjobinfo", name, check=False)
-        return not job or bool(re.search(r"Iteration: +([2-9]|\d\d)", job))
-    wait_until(lambda: sum(map(is_past, names)) >= len(names) / 2, 90, "later rounds", step=0.1)
+def wait_for_a_later_round(host, names):
+    def has_begun():
+        jobs = host.run(["virsh", "-q", "; ".join(f"domjobinfo {name}" for name in names)], check=False).stdout
+        return re.search(r"Iteration: +([2-9]|\d\d)", jobs) or not host.virsh("list", "--name")
+    wait_until(has_begun, 90, "a later round", step=0.1)
 
 
 def hang_agent(agent):
@@ -59,11 +57,12 @@ def cut_link(agent):
 def survive(stall, rounds, rate, *options):
     restarted = 0
     with two_hosts(Wan(f"delay=5ms,rate={rate}"), SETTINGS) as (here, there):
-        heartbeats = start_guests(here)
-        check_memory(heartbeats)
-        for _ in range(rounds):
+        install_firmware(here.lab, "--defsym", "keep_tlb=1")
+        for batch in range(rounds):  # of new guests: known memory is sent too quickly for a stall to meet it
+            heartbeats = start_guests(here, batch)
+            check_memory(heartbeats)
             clients = [here.begin(name, there.host, *options) for name in heartbeats]
-            wait_for_later_rounds(here.host, heartbeats)
+            wait_for_a_later_round(here.host, heartbeats)
             stall(here)
             for client, name in zip(clients, heartbeats, strict=True):
                 report = json.loads(client.communicate(timeout=240)[0])
@@ -71,8 +70,9 @@ def survive(stall, rounds, rate, *options):
                 restarted += any("--throttle-max 0" in warning for warning in report["warnings"])
                 wait_only_on(there, name)
             check_memory(heartbeats)
-            here, there = there, here
-    expect(restarted > 0, "no stall has met a guest in a later round")
+            for name in heartbeats:
+                there.host.virsh(f"destroy {name}; undefine {name}")
+    expect(restarted >= rounds / 4, f"{rounds} stalls have met only {restarted} guests in a later round")
     return f"{GUESTS * rounds} migrations left their guests intact; {restarted} were restarted"
 
 
