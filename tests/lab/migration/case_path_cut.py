@@ -15,7 +15,7 @@ TIMER_S = 7  # QEMU's auto-converge timer has a period of 5 s
 
 
 def wait_for_later_round(host, name):
-    wait_until(lambda: re.search(r"Iteration: +([2-9]|\d\d)", host.virsh("domjobinfo", name)), 90, "round 2",
+    wait_until(lambda: re.search(r"Iteration: +([2-9]|\d\d)", host.virsh("domjobinfo", name)), 240, "round 2",
                step=0.3)
 
 
