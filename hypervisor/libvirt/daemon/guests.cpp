@@ -29,6 +29,14 @@ std::vector<VmId> listed_guests(virConnectPtr connection, unsigned which) {
   return vms;
 }
 
+// A daemon that dies just before it starts QEMU can leave a status file with a job and no process. Every later daemon
+// loads that job, and none ends it.
+std::string stale_status_remedy(const VmId& vm, const std::string& failure) {
+  if (!failure.contains("state change lock") || process_of(vm)) return {};
+  return "; it has no QEMU process; if this persists, stop libvirtd, delete /run/libvirt/qemu/" + vm.text +
+         ".xml, and start libvirtd";
+}
+
 }  // namespace
 
 GuestState state_of(virDomainPtr domain) {
@@ -119,7 +127,7 @@ void end_guest(virConnectPtr connection, const VmId& vm) {
     const virErrorPtr last = virGetLastError();
     const std::string why = last && last->message ? last->message : "libvirt gave no reason";
     if (state_of(domain.get()) != GuestState::absent)
-      throw Error(Errc::hypervisor_failed, "discarding guest '" + vm.text + "': " + why);
+      throw Error(Errc::hypervisor_failed, "discarding guest '" + vm.text + "': " + why + stale_status_remedy(vm, why));
   }
 }
 

@@ -5,14 +5,17 @@ The race is rare, so the case stops the job's thread while it waits.
 import contextlib
 import ctypes
 import os
+import re
 import signal
 import time
 from collections import Counter
 from pathlib import Path
 
 from bare import expect
+from case_hand_over import settle
 from hosts import wait_until
-from staged import stage, staging_states, start_bare, states, succeed, two_hosts, wait_only_on
+from staged import stage, staging_states, start_bare, states, succeed, two_hosts, wait_known, wait_only_on
+from stress.guests import firmware_xml, install_firmware
 
 PTRACE_DETACH, PTRACE_SEIZE, PTRACE_INTERRUPT, WAIT_ALL = 17, 0x4206, 0x4207, 0x40000000
 SYS_FUTEX = "202"
@@ -104,4 +107,35 @@ def incoming_qemu_ignores_sigterm(short):
     return f"the agent ended the stuck QEMUs, and {len(names)} guests migrated afterwards"
 
 
-CASES = [guest_ends, incoming_qemu_ignores_sigterm]
+def daemon_dies_before_qemu_starts(short):
+    """libvirt saves a tainted guest's status before it has a process, and then keeps its job across restarts."""
+    with two_hosts() as (a, b):
+        install_firmware(a.lab)
+        tainting = "<qemu:commandline><qemu:arg value='-no-user-config'/>"
+        definition = firmware_xml(a.lab, "vm1", has_disk=False).replace("<qemu:commandline>", tainting)
+        a.host.path("/run/vm1.xml").write_text(definition)
+        a.host.virsh("define /run/vm1.xml; start vm1")
+        wait_known(a, "vm1")
+        daemon, status = int(next(processes_of(b.host, "libvirtd")).name), b.host.path("/run/libvirt/qemu/vm1.xml")
+        client = a.begin("vm1", b.host)
+        wait_until(status.exists, 60, "the status file", step=0)
+        os.kill(daemon, signal.SIGKILL)
+        wait_until(lambda: not any(processes_of(b.host, "libvirtd")), 30, "libvirtd to exit")
+        # On busy CPUs the kill can come a moment late. The result is then made the same.
+        b.host.run(["sh", "-c", "kill -KILL $(cat /run/libvirt/qemu/vm1.pid)"], check=False)
+        status.write_text(re.sub(r"(<domstatus [^>]*pid=)'\d+'", r"\1'0'", status.read_text()))
+        b.host.start_libvirtd()
+        client.communicate(timeout=120)
+        expect(states(a.lab, "vm1") == {"A": "running", "B": "paused"}, f"vm1 is {states(a.lab, 'vm1')}")
+        wait_until(lambda: "/run/libvirt/qemu/vm1.xml" in b.log(), 120, "the agent to name the status file")
+        b.host.stop_libvirtd()
+        wait_until(lambda: not any(processes_of(b.host, "libvirtd")), 30, "libvirtd to exit")
+        status.unlink()
+        b.host.start_libvirtd()
+        expect(settle((a, b), "vm1") is a.host, "vm1 has moved")
+        succeed(a, "migrate", "vm1", "--to", "B")
+        wait_only_on(b, "vm1")
+    return "the guest stayed intact, and migrated after the remedy that the agent named"
+
+
+CASES = [guest_ends, incoming_qemu_ignores_sigterm, daemon_dies_before_qemu_starts]

@@ -1,5 +1,6 @@
 """Actions that restart daemons and cut links. They share one lane, so there is one fault at a time."""
 import contextlib
+import re
 import signal
 import time
 from collections.abc import Iterator
@@ -78,6 +79,11 @@ def replace_libvirtd(step: Step, number: signal.Signals) -> None:
         host.run(["sh", "-c", f"timeout 30 tail --pid={pid} -s 0.1 -f /dev/null || kill -KILL {pid}"], check=False)
         step.world.virsh[name].drop_shells()
         step.world.sleep(step.random.uniform(0.5, 2))
+        # No libvirtd can end a guest whose status has no process. docs/migration.md has the operator delete it.
+        for status in host.path("/run/libvirt/qemu").glob("*.xml"):
+            if re.search("<domstatus [^>]*pid='(0|-1)'", status.read_text()):
+                step.note(f"deleting {status.name}, which has no process")
+                status.unlink()
         host.start_libvirtd()
 
 
