@@ -1,7 +1,6 @@
 """Orders and migrations that only take long must not fail."""
 import json
 import os
-import re
 import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -145,17 +144,13 @@ def late_requests(short):
 
 def slow_flush(short):
     """Pausing a guest takes 3 s, because QEMU flushes its disk then. The migration must not start over for that."""
-    flush_ns = 3_000_000_000
-    drive = "-drive", f"if=none,id=slow,driver=null-co,latency-ns={flush_ns}"
+    drive = "-drive", "if=none,id=slow,driver=null-co,latency-ns=3000000000"
 
     def move(guest, source, target):
         source.host.virsh("qemu-monitor-command", guest.name, "--hmp", 'qemu-io slow "write 0 512"')
         report = source.migrate(guest.name, target.host, "--encode")
         expect_completed(report)
-        # On busy CPUs the rest of the pause can exceed its bound too, but that bound must begin after the flush.
-        bounds = re.findall(r'switchover_abandoned".*"paused_ns":(\d+)', source.log())
-        expect(len(bounds) >= report["switchovers_abandoned"], f"an abandoned switchover was not logged: {report}")
-        expect(all(int(bound) > flush_ns for bound in bounds), f"it started over after {bounds} ns: {report}")
+        expect(report["switchovers_abandoned"] == 0, f"it started over: {report}")
 
     with two_hosts() as (a, b), ThreadPoolExecutor(4) as pool:
         guests = [Guest(a.lab, f"g{number}", 128, IDLE, qemu_arguments=drive) for number in range(4)]
