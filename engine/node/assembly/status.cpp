@@ -22,6 +22,7 @@ std::string wait_text(const migration::HandOver& over, const std::string& peer) 
   if (over.outgoing) return "aborted: runs here, waiting until " + peer + " acknowledges";
   if (!over.staged_by.text.empty())
     return "a staged copy; the guest runs on " + over.staged_by.text + " until its switchover";
+  if (!over.decided) return "not handed over; this copy is discarded unless its migration completes";
   return "received, waiting for the source to commit";
 }
 

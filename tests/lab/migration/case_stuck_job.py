@@ -110,6 +110,8 @@ def incoming_qemu_ignores_sigterm(short):
 def daemon_dies_before_qemu_starts(short):
     """libvirt saves a tainted guest's status before it has a process, and then keeps its job across restarts."""
     with two_hosts() as (a, b):
+        others = [f"vm{number}" for number in range(2, 7)]
+        start_bare(a, *others)
         install_firmware(a.lab)
         tainting = "<qemu:commandline><qemu:arg value='-no-user-config'/>"
         definition = firmware_xml(a.lab, "vm1", has_disk=False).replace("<qemu:commandline>", tainting)
@@ -117,7 +119,7 @@ def daemon_dies_before_qemu_starts(short):
         a.host.virsh("define /run/vm1.xml; start vm1")
         wait_known(a, "vm1")
         daemon, status = int(next(processes_of(b.host, "libvirtd")).name), b.host.path("/run/libvirt/qemu/vm1.xml")
-        client = a.begin("vm1", b.host)
+        clients = [a.begin(name, b.host) for name in ("vm1", *others)]
         wait_until(status.exists, 60, "the status file", step=0)
         os.kill(daemon, signal.SIGKILL)
         wait_until(lambda: not any(processes_of(b.host, "libvirtd")), 30, "libvirtd to exit")
@@ -125,17 +127,22 @@ def daemon_dies_before_qemu_starts(short):
         b.host.run(["sh", "-c", "kill -KILL $(cat /run/libvirt/qemu/vm1.pid)"], check=False)
         status.write_text(re.sub(r"(<domstatus [^>]*pid=)'\d+'", r"\1'0'", status.read_text()))
         b.host.start_libvirtd()
-        client.communicate(timeout=120)
+        for client in clients:
+            client.communicate(timeout=120)
         expect(states(a.lab, "vm1") == {"A": "running", "B": "paused"}, f"vm1 is {states(a.lab, 'vm1')}")
         wait_until(lambda: "/run/libvirt/qemu/vm1.xml" in b.log(), 120, "the agent to name the status file")
+        (leftover,) = (entry for entry in b.status()["unsettled"] if entry["vm"] == "vm1")
+        expect(not leftover["decided"] and "received" not in leftover["text"], f"the copy is listed as {leftover}")
         b.host.stop_libvirtd()
         wait_until(lambda: not any(processes_of(b.host, "libvirtd")), 30, "libvirtd to exit")
         status.unlink()
         b.host.start_libvirtd()
         expect(settle((a, b), "vm1") is a.host, "vm1 has moved")
-        succeed(a, "migrate", "vm1", "--to", "B")
-        wait_only_on(b, "vm1")
-    return "the guest stayed intact, and migrated after the remedy that the agent named"
+        for name in ("vm1", *others):
+            if settle((a, b), name) is a.host:
+                succeed(a, "migrate", name, "--to", "B")
+            wait_only_on(b, name)
+    return "the guests stayed intact, and migrated after the remedy that the agent named"
 
 
 CASES = [guest_ends, incoming_qemu_ignores_sigterm, daemon_dies_before_qemu_starts]
