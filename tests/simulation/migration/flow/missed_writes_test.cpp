@@ -77,6 +77,30 @@ TEST(MissedWrites, DoNotRollBackPostCopyOnceItHasBegun) {
   EXPECT_FALSE(moves.report);
 }
 
+TEST(MissedWrites, LeaveTheRestartOnlyTheRestOfTheTimeout) {
+  Moves moves;
+  moves.request.policy.timeout = 10s;
+  Leaving& guest = moves.begin();
+  moves.pass(6s);
+  guest.is.may_miss_writes = true;
+  await_attempt(moves, 2);
+  EXPECT_EQ(moves.end(6s).outcome, Outcome::rolled_back);
+  EXPECT_EQ(moves.from.states[vm], GuestState::running);
+}
+
+TEST(MissedWrites, RollBackAfterTheTimeoutEvenIfTheGuestMayBePaused) {
+  Moves moves;
+  moves.request.policy = {.timeout = 1s, .on_timeout = OnTimeout::stop_guest};
+  Leaving& guest = moves.begin();
+  moves.pours(KiB(16));
+  ASSERT_TRUE(moves.until([&] { return !guest.allowed.empty() && guest.allowed.back() == without_end; }));
+  guest.is.may_miss_writes = true;
+  EXPECT_EQ(moves.end().outcome, Outcome::rolled_back);
+  EXPECT_THAT(moves.end().reason, HasSubstr("--throttle-max 0"));
+  EXPECT_EQ(moves.from.out.size(), 1U);
+  EXPECT_EQ(moves.from.states[vm], GuestState::running);
+}
+
 TEST(MissedWrites, AGuestThatNeedsThrottlingGetsItAndIsRolledBackIfTheyRecur) {
   Moves moves;
   moves.begin();
